@@ -77,6 +77,7 @@ final class CheckedCluster {
     prefer = names.subList(0, oneOf(0, 0, 1, size));
     together = random.nextInt(3) == 0;
     even = random.nextInt(4) == 0;
+    cluster.configuration.spreadsEvenly = _ -> even;
   }
 
   /** Runs a share of the histories, and adds the story to a failure. */
@@ -90,11 +91,12 @@ final class CheckedCluster {
       history.accept(hosts);
     } catch (AssertionError e) {
       throw new AssertionError(
-          "%s\n%s %s %s\n%s"
+          "%s\n%s %s even=%s %s\n%s"
               .formatted(
                   e.getMessage(),
                   hosts.sharedPenalty,
                   hosts.sharedThresholds,
+                  hosts.even,
                   hosts.rules(),
                   hosts.cluster.story()),
           e);
@@ -112,7 +114,7 @@ final class CheckedCluster {
     SortedMap<String, ServiceRule> rules = new TreeMap<>();
     rules.put("web", new ServiceRule(preference, leader, ServiceHealth.DEMOTED));
     rules.put("lock", new ServiceRule(preference, null, ServiceHealth.DEMOTED));
-    return new PlacementRules(Preference.NONE, rules, even);
+    return new PlacementRules(Preference.NONE, rules);
   }
 
   /** Starts all speakers, and waits until the failback time and the even spread have acted. */

@@ -109,7 +109,12 @@ class ClusterDemotionSimTest {
     if (level > 0) {
       ips.forEach(ip -> demotions.put(ip, LEVELS.get(level - 1)));
     }
-    return new PlacementRules(rules.defaults(), rules.services(), false, demotions, false);
+    return new PlacementRules(
+        rules.defaults(),
+        rules.services(),
+        demotions,
+        /* cordonIfFree= */ false,
+        /* networkUnavailable= */ false);
   }
 
   @Test

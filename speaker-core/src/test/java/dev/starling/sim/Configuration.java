@@ -8,6 +8,7 @@ import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.ownership.spread.SpreadPlan;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkPolicy;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,8 @@ final class Configuration {
 
   /** The placement settings that a node reads. */
   Function<SimNode, PlacementRules> placement = _ -> PlacementRules.NONE;
+
+  Predicate<SimNode> spreadsEvenly = _ -> false;
 
   /** What a node announces to routers. */
   Function<SimNode, BgpPlan> bgp = _ -> BgpPlan.NONE;
@@ -113,7 +117,7 @@ final class Configuration {
         connections,
         HashOrders.NONE,
         probes,
-        FeatureValues.NONE);
+        FeatureValues.NONE.with(new SpreadPlan(spreadsEvenly.test(node))));
   }
 
   private Plan plan(SimNode node, boolean drain) {

@@ -53,6 +53,7 @@ final class DampedCluster {
     cluster = new Cluster(size, random.nextLong(), this::checkMoment);
     cluster.configuration.unique = size > 2 && random.nextBoolean();
     cluster.configuration.placement = _ -> rules();
+    cluster.configuration.spreadsEvenly = _ -> spreadsEvenly();
     order = List.of(Order.values()).get(random.nextInt(Order.values().length));
     together = random.nextBoolean();
   }
@@ -68,6 +69,10 @@ final class DampedCluster {
     }
   }
 
+  private boolean spreadsEvenly() {
+    return order == Order.SPREAD;
+  }
+
   private PlacementRules rules() {
     var preference =
         order == Order.PREFER ? new Preference(List.of("n1"), Duration.ZERO) : Preference.NONE;
@@ -79,7 +84,7 @@ final class DampedCluster {
         "web", new ServiceRule(preference, grouped ? cluster.ips.getFirst() : null, untested));
     rules.put("lock", new ServiceRule(preference, null, untested));
     rules.values().removeIf(ServiceRule.NONE::equals);
-    return new PlacementRules(Preference.NONE, rules, order == Order.SPREAD);
+    return new PlacementRules(Preference.NONE, rules);
   }
 
   /** Draws the graces, as far as they let this fault move the IPs in time. */

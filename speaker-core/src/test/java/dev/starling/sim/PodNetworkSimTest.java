@@ -232,7 +232,8 @@ class PodNetworkSimTest {
         node -> {
           PlacementRules plain = before.apply(node);
           return node.index == index
-              ? new PlacementRules(plain.defaults(), plain.services(), false, Map.of(), false, set)
+              ? new PlacementRules(
+                  plain.defaults(), plain.services(), Map.of(), /* cordonIfFree= */ false, set)
               : plain;
         };
     placed.reload(index);

@@ -122,9 +122,9 @@ class RouteRankSimTest {
             return new PlacementRules(
                 Preference.NONE,
                 new TreeMap<>(),
-                false,
                 own == null ? Map.of() : Map.of(WEB, own),
-                false);
+                /* cordonIfFree= */ false,
+                /* networkUnavailable= */ false);
           };
       routed.startAll();
       routed.lossless = List.of(WEB);

@@ -368,7 +368,13 @@ class ServiceProbeSimTest {
               cluster.ips.stream()
                   .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.CORDONED));
           cluster.configuration.placement =
-              _ -> new PlacementRules(plain.defaults(), plain.services(), false, cordon, true);
+              _ ->
+                  new PlacementRules(
+                      plain.defaults(),
+                      plain.services(),
+                      cordon,
+                      /* cordonIfFree= */ true,
+                      /* networkUnavailable= */ false);
           run.placed.reload(0);
           run.talk(2_000);
           assertThat(run.owner(run.ips.getFirst())).isEqualTo(found == Forwarding.ALL ? 1 : 0);

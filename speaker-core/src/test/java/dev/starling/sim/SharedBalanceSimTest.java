@@ -53,9 +53,9 @@ class SharedBalanceSimTest {
     return new PlacementRules(
         rules.defaults(),
         rules.services(),
-        false,
         run.cluster.ips.stream()
             .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.PROXY_NOT_READY)),
-        false);
+        /* cordonIfFree= */ false,
+        /* networkUnavailable= */ false);
   }
 }

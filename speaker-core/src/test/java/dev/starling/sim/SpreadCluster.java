@@ -54,10 +54,9 @@ final class SpreadCluster {
     cluster.timeline.eventsMax = 2_000_000;
     cluster.delayMaxNanos = random.nextLong(500_000, 8_000_000);
     cluster.configuration.elected = _ -> services;
+    cluster.configuration.spreadsEvenly = node -> !withoutSetting.contains(node.index);
     cluster.configuration.placement =
-        node ->
-            new PlacementRules(
-                new Preference(null, failback), rules, !withoutSetting.contains(node.index));
+        _ -> new PlacementRules(new Preference(null, failback), rules);
     cluster.afterStep =
         (_, effects) -> {
           if (effects.stream().anyMatch(Effect.Publish.class::isInstance)) {

@@ -7,6 +7,7 @@ import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.ownership.spread.SpreadPlan;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.BgpSettings;
@@ -364,7 +365,6 @@ public final class ClusterPlanner {
           new PlacementRules(
               config.defaults(),
               placement.rules().services(),
-              SpreadSettings.isEven(config),
               demotions,
               !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null,
               NetworkHints.isSetOn(known.nodes().get(config.node())));
@@ -497,7 +497,7 @@ public final class ClusterPlanner {
             kept,
             orders,
             probes,
-            FeatureValues.NONE);
+            FeatureValues.NONE.with(new SpreadPlan(SpreadSettings.isEven(config))));
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

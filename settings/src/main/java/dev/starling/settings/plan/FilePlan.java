@@ -16,6 +16,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.ownership.spread.SpreadPlan;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -114,7 +115,9 @@ public final class FilePlan {
         connections(config),
         HashOrders.NONE,
         FileServiceProbes.of(config),
-        FeatureValues.NONE.with(new ServiceRoutePlan(routes(config))));
+        FeatureValues.NONE
+            .with(new ServiceRoutePlan(routes(config)))
+            .with(new SpreadPlan(SpreadSettings.isEven(config))));
   }
 
   private static List<ServiceRoute> routes(SpeakerSettings config) {
@@ -220,7 +223,7 @@ public final class FilePlan {
         rules.put(service.name(), rule);
       }
     }
-    return new PlacementRules(config.defaults(), rules, SpreadSettings.isEven(config));
+    return new PlacementRules(config.defaults(), rules);
   }
 
   /** A node that cannot test its application must not take the IPs from one that works. */

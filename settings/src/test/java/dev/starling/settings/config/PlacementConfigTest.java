@@ -6,6 +6,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.ownership.spread.SpreadPlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
@@ -54,8 +55,8 @@ class PlacementConfigTest {
         .isEqualTo(
             new PlacementRules(
                 new Preference(List.of("n2"), Preference.NEVER),
-                new TreeMap<>(Map.of("web", web)),
-                true));
+                new TreeMap<>(Map.of("web", web))));
+    assertThat(SpreadPlan.isEven(FilePlan.of(Configs.extended(FULL)))).isTrue();
   }
 
   @ParameterizedTest

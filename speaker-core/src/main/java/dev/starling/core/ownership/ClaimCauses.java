@@ -120,7 +120,7 @@ final class ClaimCauses {
   private boolean wonWithoutServing(String node, ServiceIp ip, OwnerTable table) {
     Standings standings = table.standings();
     IpRanking ranking = table.rankings().get(ip);
-    return standings.spreads(node)
+    return standings.allots(node)
         && !standings.allotment(node).has(ip)
         && ranking != null
         && (standings.allotment(self).has(ip)
@@ -137,7 +137,7 @@ final class ClaimCauses {
 
   private boolean isHealthierThan(String node, ServiceIp ip, Standings standings) {
     return standings.health(self, ip).compareTo(standings.health(node, ip)) < 0
-        || standings.weight(self, ip) < standings.weight(node, ip);
+        || standings.severity(self, ip) < standings.severity(node, ip);
   }
 
   private static Note released(ServiceIp ip, OwnerTable table, @Nullable String newOwner) {

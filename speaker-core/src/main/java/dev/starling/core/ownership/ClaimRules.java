@@ -16,6 +16,8 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -29,14 +31,25 @@ import org.jspecify.annotations.Nullable;
  * and the {@link FencingDelay}.
  */
 public final class ClaimRules implements ElectionPart {
+  /**
+   * What the parts above this package add to the rules.
+   *
+   * @param features the parts of optional features that have a rule
+   * @param awaitingProxy the new IPs that the service proxy has no rule for yet
+   */
+  public record Others(
+      Supplier<List<ClaimRuleSource>> features,
+      Supplier<Set<ServiceIp>> awaitingProxy,
+      Supplier<ClaimRule> takeoverDelay,
+      Supplier<ClaimRule> primaries) {}
+
   private final StepContext step;
   private final MemberTable members;
   private final UniqueGuard guard;
   private final Placement placement;
   private final Reservations reservations;
   private final ForeignOwnerProbe segment;
-  private final Supplier<ClaimRule> takeoverDelay;
-  private final Supplier<ClaimRule> primaries;
+  private final Others others;
   private final BootstrapBarrier bootstrap;
   private final FencingDelay fencing;
   private SortedSet<String> namedLinks = new TreeSet<>();
@@ -48,10 +61,8 @@ public final class ClaimRules implements ElectionPart {
       Placement placement,
       Reservations reservations,
       ForeignOwnerProbe segment,
-      Supplier<ClaimRule> takeoverDelay,
-      Supplier<ClaimRule> primaries) {
-    this.takeoverDelay = takeoverDelay;
-    this.primaries = primaries;
+      Others others) {
+    this.others = others;
     this.step = step;
     this.members = members;
     this.guard = guard;
@@ -67,21 +78,28 @@ public final class ClaimRules implements ElectionPart {
    * objection, or else that of the first rule that has one.
    */
   List<ClaimRule> current(ElectionInputs inputs, long nowNanos) {
-    var quorum = Quorum.of(inputs.quorum(), inputs.keepsOwnIps(), inputs.weak().claimable());
-    return List.of(
+    var quorum =
+        Quorum.of(
+            inputs.quorum(), inputs.solitude().keepsOwnIps(), inputs.solitude().weak().claimable());
+    List<ClaimRule> rules = new ArrayList<>();
+    Collections.addAll(
+        rules,
         new Guard(guard.verdict()),
         new Fencing(fencing.isOpen(nowNanos), fencing.followsMerge(), fencing.leftOut(nowNanos)),
         new Bootstrap(bootstrap, expectedFacts(inputs)),
         segment.addressRule(),
-        new PlacementDelay(placement.delayed()),
-        new Spread(inputs.spreading()),
-        new ProxyRules(inputs.awaitingRules()),
+        new PlacementDelay(placement.delayed()));
+    others.features().get().forEach(source -> rules.add(source.claimRule()));
+    Collections.addAll(
+        rules,
+        new ProxyRules(others.awaitingProxy().get()),
         new Descriptions(inputs.described(), quorum),
-        new LastOwners(reservations.all(), inputs.weak().pastHeadStart()),
+        new LastOwners(reservations.all(), inputs.solitude().weak().pastHeadStart()),
         quorum,
-        takeoverDelay.get(),
-        primaries.get(),
+        others.takeoverDelay().get(),
+        others.primaries().get(),
         segment.probeRule());
+    return rules;
   }
 
   /** A unique IP moves only while no speaker outside the view can have a quorum lease. */
@@ -152,17 +170,6 @@ public final class ClaimRules implements ElectionPart {
       return proposal.isLocalGain() && ips.contains(proposal.ip())
           ? Silence.AWAITING_HEALTHY_NODE
           : null;
-    }
-  }
-
-  /**
-   * Under {@code spread: even}, this node does not claim a new IP that it wins by hash if the
-   * balancer will give that IP to another node.
-   */
-  record Spread(SortedSet<ServiceIp> ips) implements ClaimRule {
-    @Override
-    public @Nullable Silence objection(Proposal proposal) {
-      return proposal.isLocalGain() && ips.contains(proposal.ip()) ? Silence.SPREADING : null;
     }
   }
 
@@ -273,7 +280,7 @@ public final class ClaimRules implements ElectionPart {
   }
 
   ClaimRule primaries() {
-    return primaries.get();
+    return others.primaries().get();
   }
 
   BootstrapBarrier bootstrap() {

@@ -243,7 +243,7 @@ public final class OwnershipReconciler implements ElectionPart {
     NodeFacts self = inputs.self();
     boolean connected =
         step.hasLease() && inputs.quorum().silence(false) == null && !rules.mayPeersDefer();
-    Set<ServiceIp> provisional = inputs.weak().provisional();
+    Set<ServiceIp> provisional = inputs.solitude().weak().provisional();
     boolean undisturbed = connected && self != null && self.settled() && provisional.isEmpty();
     table.tenures.apply(
         new Evidence.Stepped(

@@ -32,7 +32,7 @@ final class UnhealthyOwners {
     if (win == null
         || !win.owner.equals(previous)
         || now.health(previous, ip) != win.standings.health(previous, ip)
-        || now.weight(previous, ip) > win.standings.weight(previous, ip)) {
+        || now.severity(previous, ip) > win.standings.severity(previous, ip)) {
       return FlightRecord.Cause.UNHEALTHY;
     }
     return win.standings.health(self, ip) == ServiceHealth.HEALTHY
@@ -54,7 +54,7 @@ final class UnhealthyOwners {
         .forEach(
             (ip, owner) -> {
               boolean fails =
-                  standings.weight(owner, ip) > 0 && standings.demotion(owner, ip) == null;
+                  standings.severity(owner, ip) > 0 && standings.demotion(owner, ip) == null;
               Win last = fails ? wins.put(ip, new Win(owner, standings)) : wins.remove(ip);
               if (fails
                   && owner.equals(self)

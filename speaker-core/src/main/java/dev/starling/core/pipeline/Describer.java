@@ -12,8 +12,8 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.OwnershipReconciler;
+import dev.starling.core.ownership.placement.Allotter;
 import dev.starling.core.ownership.placement.Placement;
-import dev.starling.core.ownership.spread.EvenSpread;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
@@ -30,7 +30,7 @@ final class Describer implements ElectionPart {
   private final StepContext step;
   private final LinkTable links;
   private final Placement placement;
-  private final EvenSpread spread;
+  private final Supplier<List<Allotter>> allotters;
   private final OwnershipReconciler ownership;
   private final Supplier<List<FieldSource>> fieldSources;
   private final MemberTable members;
@@ -42,13 +42,13 @@ final class Describer implements ElectionPart {
       LocalNode local,
       LinkTable links,
       Placement placement,
-      EvenSpread spread,
+      Supplier<List<Allotter>> allotters,
       OwnershipReconciler ownership,
       Supplier<List<FieldSource>> fieldSources) {
     this.step = step;
     this.links = links;
     this.placement = placement;
-    this.spread = spread;
+    this.allotters = allotters;
     this.ownership = ownership;
     this.fieldSources = fieldSources;
     members = local.members();
@@ -101,7 +101,7 @@ final class Describer implements ElectionPart {
   }
 
   /**
-   * Updates the fields for health, preference and the even spread, within the bytes of the message
+   * Updates the fields for health, preference and the allotment, within the bytes of the message
    * that the other fields leave.
    */
   private void updateStanding(long nowNanos) {
@@ -113,7 +113,9 @@ final class Describer implements ElectionPart {
       room = source.fit(room);
     }
     placement.update(ownership.table().owners(), room, nowNanos);
-    spread.update(room, nowNanos);
+    for (Allotter each : allotters.get()) {
+      each.update(room, nowNanos);
+    }
   }
 
   private SortedMap<Integer, List<Byte>> fields() {

@@ -24,6 +24,7 @@ import dev.starling.core.connections.balance.Graces;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.health.serviceprobe.ServiceProbes;
 import dev.starling.core.ownership.Advertiser;
+import dev.starling.core.ownership.ClaimRuleSource;
 import dev.starling.core.ownership.ClaimRules;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.FailoverTracker;
@@ -33,6 +34,7 @@ import dev.starling.core.ownership.OwnershipReconciler;
 import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.ownership.damping.FailbackDamping;
 import dev.starling.core.ownership.damping.Shares;
+import dev.starling.core.ownership.placement.Allotter;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.servicelist.ServiceLists;
 import dev.starling.core.ownership.spread.EvenSpread;
@@ -68,7 +70,7 @@ final class Parts {
   final Continuity continuity;
   final ServiceLists serviceLists;
   final Candidacy candidacy;
-  final EvenSpread spread;
+
   final StalePlans stale;
   final ServiceProbes probes;
   final Connections connections;
@@ -82,6 +84,8 @@ final class Parts {
   final List<FieldSource> fieldSources;
   final List<Advertiser> advertisers;
   final List<TrafficKeeper> keepers;
+  private final List<Allotter> allotters;
+  private final List<ClaimRuleSource> ruleSources;
 
   Parts(
       MemberId self,
@@ -126,8 +130,7 @@ final class Parts {
     continuity =
         new Continuity(step, local, nodes, links, quorums, placement, ownership, stalls, carryOver);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
-    spread =
-        new EvenSpread(step, local, placement, ownership, restarts::isAnyUnderWay, this::isCalm);
+
     stale = new StalePlans(node, members, local.exchange(), ownership);
     var graces = new Graces(restarts::isInGrace, restarts::revision);
     probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
@@ -139,7 +142,8 @@ final class Parts {
     addresses =
         new HostAddresses(step, placement.health(), links::hasLostCard, List.of(new OwnerRoutes()));
 
-    describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
+    describer =
+        new Describer(step, local, links, placement, this::allotters, ownership, this::fields);
     candidacy = newCandidacy();
 
     handover = new Handover(local, restarts, table, this::keepers, primaries);
@@ -149,6 +153,8 @@ final class Parts {
     fieldSources = ofType(FieldSource.class);
     advertisers = ofType(Advertiser.class);
     keepers = ofType(TrafficKeeper.class);
+    allotters = ofType(Allotter.class);
+    ruleSources = ofType(ClaimRuleSource.class);
   }
 
   /**
@@ -177,7 +183,7 @@ final class Parts {
         continuity,
         serviceLists,
         candidacy,
-        spread,
+        new EvenSpread(step, local, placement, ownership, restarts::isAnyUnderWay, this::isCalm),
         stale,
         primaries,
         delays,
@@ -213,8 +219,8 @@ final class Parts {
         placement,
         table.reservations,
         l2.segment(),
-        delays::rule,
-        primaries::rule);
+        new ClaimRules.Others(
+            () -> ruleSources, () -> probes.awaitingRules(), delays::rule, primaries::rule));
   }
 
   private Candidacy newCandidacy() {
@@ -244,6 +250,10 @@ final class Parts {
 
   private List<TrafficKeeper> keepers() {
     return keepers;
+  }
+
+  private List<Allotter> allotters() {
+    return allotters;
   }
 
   private List<FieldSource> fields() {

@@ -7,6 +7,7 @@ import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
 import dev.starling.core.ownership.ElectionPart;
+import dev.starling.core.ownership.Solitude;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
@@ -179,14 +180,13 @@ public final class Pipeline {
         own.effective().usableLinks(),
         parts.quorums.at(nowNanos),
         own.wanted().draining(),
-        local.isolation().awaitsHelloReplies(),
-        local.isolation().keepsOwnIps(),
-        local.isolation().lacksWitness() && !parts.linkChecks.reachesWitness(),
-        local.isolation().weakEvidence(),
+        new Solitude(
+            local.isolation().awaitsHelloReplies(),
+            local.isolation().keepsOwnIps(),
+            local.isolation().lacksWitness() && !parts.linkChecks.reachesWitness(),
+            local.isolation().weakEvidence()),
         described || step.isViewOld(nowNanos),
-        parts.spread.waiting(),
-        parts.restarts.isResuming(),
-        parts.probes.awaitingRules());
+        parts.restarts.isResuming());
   }
 
   private Assignment elect(ElectionInputs inputs, long nowNanos, StepEffects out) {

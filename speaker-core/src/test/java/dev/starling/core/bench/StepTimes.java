@@ -13,6 +13,7 @@ import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.PeerStandings;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.ownership.spread.SpreadPlan;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.wire.FieldCodec;
@@ -148,8 +149,7 @@ public final class StepTimes {
 
   private void plan(List<String> expected) {
     var plan = new Plan(new TreeSet<>(expected), services);
-    var rules =
-        new PlacementRules(new Preference(null, Duration.ofSeconds(5)), new TreeMap<>(), even);
+    var rules = new PlacementRules(new Preference(null, Duration.ofSeconds(5)), new TreeMap<>());
     orders = orders.next(plan, "n0");
     step(
         new Event.PlanChanged(
@@ -163,7 +163,7 @@ public final class StepTimes {
             Map.of(),
             orders,
             ServiceProbePlan.NONE,
-            FeatureValues.NONE));
+            FeatureValues.NONE.with(new SpreadPlan(even))));
     step(new Event.LinksConfigured());
   }
 

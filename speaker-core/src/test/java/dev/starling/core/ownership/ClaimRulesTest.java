@@ -50,15 +50,16 @@ class ClaimRulesTest {
         .isEqualTo(Map.of(lock, Silence.SUCCESSION));
     assertThat(objections(new ClaimRules.PlacementDelay(all)))
         .isEqualTo(ownIps(Silence.AWAITING_HEALTHY_NODE));
-    assertThat(objections(new ClaimRules.Spread(all))).isEqualTo(ownIps(Silence.SPREADING));
+    assertThat(objections(new ClaimRules.ProxyRules(all)))
+        .isEqualTo(ownIps(Silence.AWAITING_PROXY));
     assertThat(objections(new ClaimRules.Descriptions(false, QUORUM)))
         .isEqualTo(ownIps(Silence.AWAITING_PEERS));
   }
 
   @Test
   void theFirstObjectionIsTheReason() {
-    assertThat(objections(MINORITY, new ClaimRules.Spread(all)))
-        .isEqualTo(Map.of(lock, Silence.NO_MAJORITY, web, Silence.SPREADING));
+    assertThat(objections(MINORITY, new ClaimRules.ProxyRules(all)))
+        .isEqualTo(Map.of(lock, Silence.NO_MAJORITY, web, Silence.AWAITING_PROXY));
   }
 
   @Test
@@ -71,7 +72,7 @@ class ClaimRulesTest {
                 new ClaimRules.Guard(UniqueGuard.Verdict.FROZEN),
                 new ClaimRules.Fencing(true, false, setOf()),
                 new ClaimRules.PlacementDelay(all),
-                new ClaimRules.Spread(all),
+                new ClaimRules.ProxyRules(all),
                 new ClaimRules.Descriptions(false, QUORUM)))
         .isEmpty();
   }
@@ -82,7 +83,7 @@ class ClaimRulesTest {
     assertThat(propose().probeRequests(List.of(MINORITY, probe), probe))
         .extracting(it -> Map.entry(it.ip(), it.claimable()))
         .containsExactlyInAnyOrder(Map.entry(web, true), Map.entry(lock, false));
-    assertThat(propose().probeRequests(List.of(new ClaimRules.Spread(all), probe), probe))
+    assertThat(propose().probeRequests(List.of(new ClaimRules.ProxyRules(all), probe), probe))
         .isEmpty();
   }
 

@@ -11,7 +11,6 @@ import dev.starling.membership.Observers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,7 +58,9 @@ class EventTableTest {
 
   @Test
   void everyEventButTheDeadlineHasAHandler() {
-    assertThat(Arrays.stream(Event.class.getPermittedSubclasses()).map(Class::getSimpleName))
+    assertThat(Event.class.getPermittedSubclasses())
+        .filteredOn(Class::isRecord)
+        .extracting(Class::getSimpleName)
         .filteredOn(kind -> !handlers.containsKey(kind))
         .containsExactly("TimePassed");
   }

@@ -38,7 +38,7 @@ public final class SpreadStatusFeature implements StatusFeature {
 
   @Override
   public FeatureOverview overview(FeatureOverview.Sources sources) {
-    return sources.election().spreadsEvenly() ? new EvenOverview() : FeatureOverview.NONE;
+    return sources.election().allMembersAllot() ? new EvenOverview() : FeatureOverview.NONE;
   }
 
   private static final class EvenOverview implements FeatureOverview {
@@ -72,7 +72,7 @@ public final class SpreadStatusFeature implements StatusFeature {
       return null;
     }
     RankingReasons reasons = RankingReasons.of(outcome, question.ip());
-    if (reasons == null || reasons.decider(candidates) != RankingReasons.Decider.SPREAD) {
+    if (reasons == null || reasons.decider(candidates) != RankingReasons.Decider.ALLOTMENT) {
       return null;
     }
     Map<String, Integer> owned = new HashMap<>();

@@ -179,7 +179,7 @@ final class RouteSelection {
     boolean byBgp = !service.advertisements().isEmpty();
     if (peers.isAnnounced(ip)
         || (byBgp && peers.isKept(ip))
-        || peers.hasLighter(ip, rank.weight(service.name(), ip), byBgp)) {
+        || peers.hasLighter(ip, rank.severity(service.name(), ip), byBgp)) {
       boolean waits =
           !in.checked
               && announced.contains(ip)
@@ -233,7 +233,7 @@ final class RouteSelection {
     int staticWeight =
         routes.stream()
             .filter(it -> it.service().gatesStaticBfd() && it.service().isEligible())
-            .mapToInt(it -> rank.weight(it.service().name(), it.ip()))
+            .mapToInt(it -> rank.severity(it.service().name(), it.ip()))
             .max()
             .orElse(0);
     Map<ServiceIp, Integer> demoted = new HashMap<>();
@@ -242,7 +242,7 @@ final class RouteSelection {
     for (BgpStatus.Route route : routes) {
       RoutedService service = route.service();
       boolean byBgp = !service.advertisements().isEmpty();
-      int weight = Math.max(rank.weight(service.name(), route.ip()), byBgp ? 0 : staticWeight);
+      int weight = Math.max(rank.severity(service.name(), route.ip()), byBgp ? 0 : staticWeight);
       boolean displaces =
           service.ownerOnly() ? in.owned.contains(route.ip()) : weight < ServiceHealth.FULL_WEIGHT;
       if (route.isAnnounced()

@@ -348,13 +348,13 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       }
     }
     deadLinks = links.demotion().deadLinks();
-    follow(now.weak(), nowNanos);
+    follow(now.solitude().weak(), nowNanos);
     segment.prepare(now, nowNanos);
     disputedInLapse |= segment.isRequired() && !step.hasLease();
     probe.pollSilent().forEach(ip -> hidden.fellSilent(ip, nowNanos));
     hidden.update(segment.isRequired(), nowNanos, out);
     draining = now.draining();
-    lacksWitness = now.lacksWitness();
+    lacksWitness = now.solitude().lacksWitness();
     // Keep answering for a moved IP only if no probes are needed. Without a quorum the next owner
     // probes first, and would not claim an IP that this speaker still answers for.
     mayKeepAnswering = !now.quorum().mustProbe() && canServe(now.self());

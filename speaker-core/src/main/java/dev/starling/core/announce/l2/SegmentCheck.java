@@ -138,7 +138,7 @@ public final class SegmentCheck implements ForeignOwnerProbe {
       verifies = probe.verify(listeningNanos);
     }
     newGroup = false;
-    if (inputs.keepsOwnIps() && !input.keepsOwnIps()) {
+    if (inputs.solitude().keepsOwnIps() && !input.keepsOwnIps()) {
       probe.trustSample();
     }
     probe.evaluate(quorum.isAlone(), listeningNanos);
@@ -151,7 +151,7 @@ public final class SegmentCheck implements ForeignOwnerProbe {
             && step.hasLease()
             && (quorum.yields()
                 ? verifies && quorum.keeps(false)
-                : quorum.silence(false) == null || inputs.awaitsHellos());
+                : quorum.silence(false) == null || inputs.solitude().awaitsHellos());
     // Without a quorum, stop answering for a service that lacks a card. A peer outside the view
     // does not learn of the failed card, and takes only unanswered IPs.
     List<SortedSet<ServiceIp>> incomplete = quorum.mustProbe() ? links.incomplete() : List.of();
@@ -160,8 +160,8 @@ public final class SegmentCheck implements ForeignOwnerProbe {
             links.resolve(inputs.usableLinks()),
             quorum.mustProbe(),
             mayProbe,
-            step.hasLease() && !quorum.yields() ? inputs.weak().claimable() : Set.of(),
-            inputs.keepsOwnIps(),
+            step.hasLease() && !quorum.yields() ? inputs.solitude().weak().claimable() : Set.of(),
+            inputs.solitude().keepsOwnIps(),
             quorum.yields(),
             probe.changes(),
             incomplete,
@@ -178,7 +178,7 @@ public final class SegmentCheck implements ForeignOwnerProbe {
    * behind a dead port, and the IPs on the working card would keep a peer from the whole service.
    */
   private Set<String> unproven(ElectionInputs inputs) {
-    WeakEvidence weak = inputs.weak();
+    WeakEvidence weak = inputs.solitude().weak();
     Plan plan = step.plan();
     if (weak.links().isEmpty() || plan == null) {
       return Set.of();

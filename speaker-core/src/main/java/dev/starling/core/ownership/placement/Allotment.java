@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The IPs that a node declares under {@code spread: even}. Among nodes of equal rank, the highest
+ * The IPs that a node's {@link Allotter} has chosen for it. Among nodes of equal rank, the highest
  * generation wins an IP. Immutable.
  *
  * <p>On the wire: a list of IPs, and the generation of each as a varint (LEB128).

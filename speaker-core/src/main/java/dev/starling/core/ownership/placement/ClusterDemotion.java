@@ -1,11 +1,6 @@
 package dev.starling.core.ownership.placement;
 
-import org.jspecify.annotations.Nullable;
-
-/**
- * Why a Kubernetes node ranks after others for an IP, from the lightest reason to the heaviest. It
- * travels as the weight of a failing check.
- */
+/** Why a Kubernetes node ranks after others for an IP, from the lightest reason to the heaviest. */
 public enum ClusterDemotion {
   /** The Node is cordoned, so a reboot may follow. */
   CORDONED(64),
@@ -16,30 +11,21 @@ public enum ClusterDemotion {
   /** The traffic policy is Local, and the node's service proxy forwards to no ready Pod yet. */
   PROXY_NOT_READY(192);
 
-  /** Part of the wire format. */
-  private final int weight;
+  /** Part of the wire format: the members of all releases must rank alike. */
+  private final int severity;
 
-  ClusterDemotion(int weight) {
+  ClusterDemotion(int severity) {
 
-    this.weight = weight;
+    this.severity = severity;
   }
 
   /** Returns the heavier of the two. */
   public ClusterDemotion worst(ClusterDemotion other) {
-    return weight >= other.weight ? this : other;
+    return severity >= other.severity ? this : other;
   }
 
-  /** The incumbent weighs less, so that it keeps its IPs from nodes that are equally demoted. */
-  int weight(boolean incumbent) {
-    return incumbent ? weight - 1 : weight;
-  }
-
-  static @Nullable ClusterDemotion ofWeight(int weight) {
-    for (ClusterDemotion each : values()) {
-      if (each.weight(true) == weight || each.weight(false) == weight) {
-        return each;
-      }
-    }
-    return null;
+  /** Returns what orders the demoted nodes. A higher number is worse. */
+  int severity() {
+    return severity;
   }
 }

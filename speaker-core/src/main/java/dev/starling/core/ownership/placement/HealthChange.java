@@ -120,7 +120,9 @@ final class HealthChange {
         if (!peer.draining && levelOf(peer, ip) > confirmedLevel) {
           Bid theirs = Objects.requireNonNull(peer.standing.entries().get(ip)).bid();
           confirmedLevel = levelOf(peer, ip);
-          confirmedBid = new Bid(theirs.health(), false, Bid.UNLISTED, theirs.weight(), null);
+          confirmedBid =
+              new Bid(
+                  theirs.health(), /* stable= */ false, Bid.UNLISTED, theirs.weight(), null, null);
         }
       }
     }

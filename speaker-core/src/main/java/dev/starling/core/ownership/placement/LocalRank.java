@@ -123,12 +123,12 @@ public final class LocalRank {
   }
 
   /** Returns 0 for a fit node, and up to {@link ServiceHealth#FULL_WEIGHT} for a worse one. */
-  public int weight(String service, ServiceIp ip) {
+  public int severity(String service, ServiceIp ip) {
     if (probed.containsKey(ip)) {
       return ServiceHealth.FULL_WEIGHT;
     }
     ClusterDemotion demotion = demotion(ip);
-    return demotion == null ? health.weight(service) : demotion.weight(false);
+    return demotion == null ? health.weight(service) : demotion.severity();
   }
 
   /** Counts the ends of cordons, hints and failed probes. Each restarts the failback time. */

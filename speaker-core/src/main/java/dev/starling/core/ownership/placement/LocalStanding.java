@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives this node's standing from its settings, its health and how long it has been fit. */
 final class LocalStanding {
-  private record Demoted(ClusterDemotion reason, boolean incumbent) {}
 
   private final String node;
   private final LocalHealth health;
@@ -36,7 +35,7 @@ final class LocalStanding {
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
   private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
-  private Map<ServiceIp, Demoted> demoted = Map.of();
+  private Map<ServiceIp, Bid.Demoted> demoted = Map.of();
 
   /** For each service whose checks fail in full, until when this node ranks as its owner. */
   private Map<String, Long> incumbentUntil = Map.of();
@@ -49,6 +48,7 @@ final class LocalStanding {
   private boolean cutShort;
   private long recoveries;
   private boolean fromFile;
+  private SeverityCodec codec = SeverityCodec.HOSTS;
 
   LocalStanding(String node, LocalRank rank) {
     this.node = node;
@@ -58,6 +58,7 @@ final class LocalStanding {
 
   void plan(Event.PlanChanged changed) {
     fromFile = changed.fromFile();
+    codec = SeverityCodec.of(changed);
     rules = changed.placement();
     keys.plan(changed);
     digest = RulesComparison.digest(changed);
@@ -190,7 +191,7 @@ final class LocalStanding {
     SortedSet<ServiceIp> held = holds.update(leaders, byService, nowNanos);
     Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), damped.all(), fitNanos, nowNanos);
     Standing standing =
-        Standing.of(fallback, stableMillis(nowNanos), digest, entries, held, bytesMax);
+        Standing.of(codec, fallback, stableMillis(nowNanos), digest, entries, held, bytesMax);
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
     cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
     return standing;
@@ -241,7 +242,7 @@ final class LocalStanding {
   /** Returns one entry for all IPs with the same bid, so that a cordon takes few bytes. */
   private List<Standing.Entry> demotedEntries(Predicate<ServiceIp> owned, long nowNanos) {
     Map<Bid, SortedSet<ServiceIp>> byBid = new LinkedHashMap<>();
-    Map<ServiceIp, Demoted> next = new HashMap<>();
+    Map<ServiceIp, Bid.Demoted> next = new HashMap<>();
     if (plan != null && !fromFile && !rank.followsChecksAlone()) {
       for (ServicePlan service : plan.services()) {
         ClusterDemotion demotion =
@@ -254,15 +255,15 @@ final class LocalStanding {
           Preference preference = ruleOf(service).inEffect(rules.defaults());
           Bid bid = bid(ServiceHealth.DEMOTED, preference, damped.all(), fitNanos, nowNanos);
           ServiceIp key = service.ips().first();
-          Demoted before = demoted.get(key);
+          Bid.Demoted before = demoted.get(key);
           // Only an owner that is demoted becomes the incumbent. A gain must not, or two nodes
           // that both believe they have won would outbid each other for ever.
           boolean incumbent =
               service.ips().stream().anyMatch(owned)
-                  && (before == null || before.reason != demotion || before.incumbent);
-          next.put(key, new Demoted(demotion, incumbent));
-          int weight = demotion.weight(incumbent);
-          byBid.computeIfAbsent(bid.withWeight(weight), _ -> new TreeSet<>()).addAll(service.ips());
+                  && (before == null || before.reason() != demotion || before.incumbent());
+          var now = new Bid.Demoted(demotion, incumbent);
+          next.put(key, now);
+          byBid.computeIfAbsent(bid.with(now), _ -> new TreeSet<>()).addAll(service.ips());
         }
       }
     }

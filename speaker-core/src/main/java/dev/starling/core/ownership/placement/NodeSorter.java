@@ -82,7 +82,7 @@ public final class NodeSorter {
           generation = Math.max(generation, standing.allotment().of(companion));
         }
       }
-      if (generation == Allotment.STANDBY && !standings.spreads(self)) {
+      if (generation == Allotment.STANDBY && !standings.allots(self)) {
         // The standby withdraws in the step in which it learns that this node has no allotment.
         generation = 0;
       }

@@ -2,7 +2,6 @@ package dev.starling.core.ownership.placement;
 
 import dev.starling.core.Description;
 import dev.starling.core.Event;
-import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
@@ -52,7 +51,7 @@ public final class Placement implements Part, FieldSource {
   private final ClaimDelays delays = new ClaimDelays();
   private final RulesComparison comparison = new RulesComparison();
   private final PeerField<Standing> declared =
-      new PeerField<>(FieldCodec.STANDING, Standing::parse, Standing.NEUTRAL);
+      new PeerField<>(FieldCodec.STANDING, this::parse, Standing.NEUTRAL);
   private final PeerField<Seniority> seniorities =
       new PeerField<>(FieldCodec.SENIORITY, Seniority::parse, Seniority.UNDECLARED);
   private SortedMap<String, Standing> peers = new TreeMap<>();
@@ -67,7 +66,8 @@ public final class Placement implements Part, FieldSource {
 
   private Standing derived = Standing.NEUTRAL;
   private @Nullable Allotment allotment;
-  private List<ServicePlan> spreadServices = List.of();
+  private boolean expectsAllotment;
+  private boolean hasServices;
   private boolean allotmentIsNew;
   private int bytesMax;
 
@@ -77,6 +77,7 @@ public final class Placement implements Part, FieldSource {
 
   private boolean managesAddresses;
   private boolean fromFile;
+  private SeverityCodec codec = SeverityCodec.HOSTS;
   private boolean ownIsStale;
   private boolean standingsAreStale;
 
@@ -168,7 +169,8 @@ public final class Placement implements Part, FieldSource {
     local.plan(changed);
     managesAddresses = !changed.addresses().isEmpty();
     fromFile = changed.fromFile();
-    spreadServices = changed.placement().even() ? changed.plan().services() : List.of();
+    codec = SeverityCodec.of(changed);
+    hasServices = !changed.plan().services().isEmpty();
     used = !changed.placement().equals(PlacementRules.NONE);
     shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
     standingsAreStale = true;
@@ -212,7 +214,7 @@ public final class Placement implements Part, FieldSource {
 
   /** Whether this node knows enough of its peers' standings to take an IP. */
   public boolean knowsPeers() {
-    return !(used || managesAddresses) || members.hasAllFields();
+    return !(used || expectsAllotment || managesAddresses) || members.hasAllFields();
   }
 
   /**
@@ -238,7 +240,12 @@ public final class Placement implements Part, FieldSource {
     ownIsStale |= local.exclude(ips);
   }
 
-  /** Sets this node's allotment for the next {@link #update}; null without the even spread. */
+  /** Sets whether the plan has an {@link Allotter} work, so that the peers' standings matter. */
+  public void expectAllotment(boolean expected) {
+    expectsAllotment = expected;
+  }
+
+  /** Sets this node's allotment for the next {@link #update}; null if it takes no part. */
   public void declare(@Nullable Allotment next) {
     allotment = next;
     allotmentIsNew = true;
@@ -320,7 +327,7 @@ public final class Placement implements Part, FieldSource {
 
   /** Whether an owner keeps IPs by declaring them: for a failback time, or in its allotment. */
   public boolean declaresIps() {
-    return !spreadServices.isEmpty() || local.hasFailback();
+    return (expectsAllotment && hasServices) || local.hasFailback();
   }
 
   /** Returns the IPs of {@link #inherit}. */
@@ -342,6 +349,10 @@ public final class Placement implements Part, FieldSource {
   public void inherit(Set<ServiceIp> ips) {
     ownIsStale |= !ips.equals(inherited);
     inherited = ips;
+  }
+
+  private @Nullable Standing parse(List<Byte> field) {
+    return Standing.parse(codec, field);
   }
 
   private void readPeers() {

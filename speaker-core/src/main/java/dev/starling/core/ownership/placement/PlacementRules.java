@@ -13,7 +13,6 @@ import java.util.TreeMap;
  * @param defaults from this node's settings file, for every service without a value of its own
  * @param services by the name of the service; services without settings are missing. Services that
  *     share an IP must have the same rule
- * @param even whether the file has {@code spread: even}
  * @param demotions those of this node, on Kubernetes. Not copied
  * @param cordonIfFree whether a cordon counts only where a move keeps the connections
  * @param networkUnavailable whether this node's network plugin reports trouble
@@ -21,7 +20,6 @@ import java.util.TreeMap;
 public record PlacementRules(
     Preference defaults,
     SortedMap<String, ServiceRule> services,
-    boolean even,
     Map<ServiceIp, ClusterDemotion> demotions,
     boolean cordonIfFree,
     boolean networkUnavailable) {
@@ -34,22 +32,9 @@ public record PlacementRules(
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
   }
 
-  public PlacementRules(
-      Preference defaults,
-      SortedMap<String, ServiceRule> services,
-      boolean even,
-      Map<ServiceIp, ClusterDemotion> demotions,
-      boolean cordonIfFree) {
-    this(defaults, services, even, demotions, cordonIfFree, false);
-  }
-
-  public PlacementRules(
-      Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
-    this(defaults, services, even, Map.of(), false);
-  }
-
+  /** Creates rules without any state of a Kubernetes Node. */
   public PlacementRules(Preference defaults, SortedMap<String, ServiceRule> services) {
-    this(defaults, services, false);
+    this(defaults, services, Map.of(), /* cordonIfFree= */ false, /* networkUnavailable= */ false);
   }
 
   public Takeover takeover(String service) {

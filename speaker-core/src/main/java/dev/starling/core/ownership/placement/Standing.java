@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), a digest of the settings (4
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
  * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted, 64
- * probe failed, 128 probe pending) and a byte for the preference. The weight of each weighted entry
- * follows the held IPs, as one byte. A {@link Allotment} comes last if the fallback bid has the
- * flag 32.
+ * probe failed, 128 probe pending) and a byte for the preference. The severity of each weighted
+ * entry follows the held IPs, as one byte ({@link SeverityCodec}). A {@link Allotment} comes last
+ * if the fallback bid has the flag 32.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -45,7 +45,7 @@ final class Standing {
 
   /** What a node declares by sending nothing. */
   static final Standing NEUTRAL =
-      of(Bid.NEUTRAL, LONG_AGO, 0, List.of(), new TreeSet<>(), BYTES_MIN);
+      of(SeverityCodec.HOSTS, Bid.NEUTRAL, LONG_AGO, 0, List.of(), new TreeSet<>(), BYTES_MIN);
 
   /**
    * The bid for one service of the node's own file.
@@ -53,11 +53,12 @@ final class Standing {
    * @param together whether the first of {@code ips} stands for all in the hash
    */
   record Entry(Bid bid, boolean together, List<ServiceIp> ips) {
-    private Entry withWeight(byte weight) {
-      return new Entry(bid.withWeight(Math.max(1, Byte.toUnsignedInt(weight))), together, ips);
+    private Entry withSeverity(SeverityCodec codec, byte value) {
+      return new Entry(codec.read(bid, value), together, ips);
     }
   }
 
+  private final SeverityCodec codec;
   private final List<Byte> field;
   private final Bid fallback;
   private final long stableMillis;
@@ -66,7 +67,8 @@ final class Standing {
   private final SortedSet<ServiceIp> held;
   private final @Nullable Allotment allotment;
 
-  private Standing(List<Byte> field, ByteBuffer in) {
+  private Standing(SeverityCodec codec, List<Byte> field, ByteBuffer in) {
+    this.codec = codec;
     this.field = field;
     fallback = bid(in.get(), in.get());
     stableMillis = in.getLong();
@@ -79,14 +81,14 @@ final class Standing {
       read.add(new Entry(bid(flags, in.get()), (flags & TOGETHER) != 0, IpListCodec.read(in)));
     }
     held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
-    weighted.stream().forEach(i -> read.set(i, read.get(i).withWeight(in.get())));
+    weighted.stream().forEach(i -> read.set(i, read.get(i).withSeverity(codec, in.get())));
     read.forEach(entry -> entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry)));
     allotment = (field.getFirst() & ALLOTMENT) != 0 ? Allotment.read(in) : null;
   }
 
   /** Reads a field; returns null if it is malformed. */
-  static @Nullable Standing parse(List<Byte> field) {
-    return FieldCodec.read(field, in -> new Standing(field, in));
+  static @Nullable Standing parse(SeverityCodec codec, List<Byte> field) {
+    return FieldCodec.read(field, in -> new Standing(codec, field, in));
   }
 
   /**
@@ -94,6 +96,7 @@ final class Standing {
    * not fit, so that this node elects by exactly what its peers receive.
    */
   static Standing of(
+      SeverityCodec codec,
       Bid fallback,
       long stableMillis,
       int digest,
@@ -101,7 +104,7 @@ final class Standing {
       SortedSet<ServiceIp> held,
       int bytesMax) {
     ByteBuffer out = ByteBuffer.allocate(Math.max(bytesMax, BYTES_MIN));
-    put(out, fallback, false);
+    put(out, fallback, /* together= */ false);
     int countAt = out.putLong(stableMillis).putInt(digest).position();
     out.putShort((short) 0).limit(out.capacity() - COUNT_BYTES);
     int count = 0;
@@ -111,7 +114,7 @@ final class Standing {
     }
     IpListCodec.write(out.putShort(countAt, (short) count).limit(out.limit() + COUNT_BYTES), held);
     out.limit(out.capacity()).put(weights.flip());
-    return Objects.requireNonNull(parse(FieldCodec.written(out)));
+    return Objects.requireNonNull(parse(codec, FieldCodec.written(out)));
   }
 
   private static boolean putWhole(ByteBuffer out, Entry entry, ByteBuffer weights) {
@@ -121,11 +124,11 @@ final class Standing {
     int start = out.position();
     put(out, entry.bid, entry.together);
     boolean whole = IpListCodec.write(out, entry.ips) == entry.ips.size();
-    if (whole && entry.bid.isWeighted()) {
+    if (whole && SeverityCodec.hasByte(entry.bid)) {
       whole = out.hasRemaining();
       if (whole) {
         out.limit(out.limit() - 1);
-        weights.put((byte) entry.bid.weight());
+        weights.put(SeverityCodec.write(entry.bid));
       }
     }
     out.position(whole ? out.position() : start);
@@ -136,7 +139,7 @@ final class Standing {
     int health =
         switch (bid.health()) {
           case HEALTHY -> 0;
-          case DEMOTED -> bid.isWeighted() ? DEMOTED | WEIGHTED : DEMOTED;
+          case DEMOTED -> SeverityCodec.hasByte(bid) ? DEMOTED | WEIGHTED : DEMOTED;
           case EXCLUDED -> EXCLUDED;
         };
     if (bid.probed() != null) {
@@ -154,6 +157,7 @@ final class Standing {
         (flags & STABLE) != 0,
         Byte.toUnsignedInt(preference),
         ServiceHealth.FULL_WEIGHT,
+        null,
         (flags & PROBE_FAILED) != 0 ? Unfitness.PROBE_FAILED : probed);
   }
 
@@ -165,11 +169,11 @@ final class Standing {
     ByteBuffer out = ByteBuffer.allocate(bytesMax);
     field.forEach(out::put);
     wanted.write(out.put(0, (byte) (field.getFirst() | ALLOTMENT)));
-    return Objects.requireNonNull(parse(FieldCodec.written(out)));
+    return Objects.requireNonNull(parse(codec, FieldCodec.written(out)));
   }
 
-  /** Whether the node takes part in the even spread. */
-  boolean spreads() {
+  /** Whether the node declares an allotment, even an empty one. */
+  boolean allots() {
     return allotment != null;
   }
 
@@ -181,7 +185,7 @@ final class Standing {
   Standing withoutIps() {
     return entries.isEmpty() && held.isEmpty() && allotment == null
         ? this
-        : of(fallback, stableMillis, digest, List.of(), new TreeSet<>(), BYTES_MIN);
+        : of(codec, fallback, stableMillis, digest, List.of(), new TreeSet<>(), BYTES_MIN);
   }
 
   List<Byte> field() {

@@ -30,7 +30,8 @@ public final class Standings {
 
   /** No node has placement settings. */
   public static final Standings NONE =
-      new Standings("", List.of(Standing.NEUTRAL), new TreeMap<>(), new TreeMap<>(), true);
+      new Standings(
+          "", List.of(Standing.NEUTRAL), new TreeMap<>(), new TreeMap<>(), /* fromFile= */ true);
 
   private final String self;
   private final List<Standing> own;
@@ -47,7 +48,7 @@ public final class Standings {
    * @param own the standings of this node that a peer may go by, oldest first
    * @param peers by node; a missing one is neutral
    * @param shared the rules that all nodes read from one source, by service
-   * @param fromFile false on Kubernetes, where a weight stands for a {@link ClusterDemotion}
+   * @param fromFile false on Kubernetes, where no node has health checks
    */
   Standings(
       String self,
@@ -143,9 +144,9 @@ public final class Standings {
     return sharedRule(service);
   }
 
-  /** Whether a node takes part in the even spread. */
-  public boolean spreads(String node) {
-    return versions(node).getLast().spreads();
+  /** Whether a node declares an allotment, even an empty one. */
+  public boolean allots(String node) {
+    return versions(node).getLast().allots();
   }
 
   /** Returns the latest allotment of a node. */
@@ -191,17 +192,19 @@ public final class Standings {
     return standing.held().contains(ip) || standing.allotment().has(ip);
   }
 
-  /** Returns the weight of a node's failing checks for an IP; 0 if it is healthy. */
-  public int weight(String node, ServiceIp ip) {
+  /** Returns how badly a node is demoted for an IP; 0 if it is healthy. */
+  public int severity(String node, ServiceIp ip) {
     Standing.Entry entry = versions(node).getLast().entries().get(ip);
     return entry == null || entry.bid().health() == ServiceHealth.HEALTHY
         ? 0
-        : entry.bid().weight();
+        : entry.bid().severity();
   }
 
   /** Returns why a Kubernetes node ranks after others for an IP, or null. */
   public @Nullable ClusterDemotion demotion(String node, ServiceIp ip) {
-    return fromFile ? null : ClusterDemotion.ofWeight(weight(node, ip));
+    Standing.Entry entry = versions(node).getLast().entries().get(ip);
+    Bid.Demoted demoted = entry == null ? null : entry.bid().inCluster();
+    return demoted == null ? null : demoted.reason();
   }
 
   /** Returns why a node ranks after fit ones for an IP, or null. */
@@ -221,7 +224,7 @@ public final class Standings {
     return switch (unfitness(node, ip)) {
       case null -> true;
       case CORDONED, NETWORK_UNAVAILABLE -> true;
-      case UNHEALTHY -> weight(node, ip) < ServiceHealth.FULL_WEIGHT;
+      case UNHEALTHY -> severity(node, ip) < ServiceHealth.FULL_WEIGHT;
       case PROBE_FAILED, PROBE_PENDING, PODS_TERMINATING, PROXY_NOT_READY -> false;
     };
   }
@@ -298,7 +301,7 @@ public final class Standings {
   }
 
   private boolean hasRulesOf(Standings before) {
-    return shared.equals(before.shared) && spreads(self) == before.spreads(self);
+    return shared.equals(before.shared) && allots(self) == before.allots(self);
   }
 
   /** Returns false if the two differ for all IPs. */

@@ -5,12 +5,14 @@ import dev.starling.core.Event;
 import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.ownership.ClaimRule;
+import dev.starling.core.ownership.ClaimRuleSource;
 import dev.starling.core.ownership.OwnershipReconciler;
 import dev.starling.core.ownership.placement.Allotment;
+import dev.starling.core.ownership.placement.Allotter;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Standings;
-import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
@@ -25,14 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The speaker's part for {@code spread: even}. It does nothing without that setting. */
-public final class EvenSpread implements Part {
+public final class EvenSpread implements Allotter, ClaimRuleSource {
   /** A review goes through all IPs, so it follows a failover and does not delay it. */
   private static final long REVIEW_NANOS = 1_000_000_000L;
 
@@ -65,6 +66,7 @@ public final class EvenSpread implements Part {
   /** The first half of a review, until an input changes. */
   private @Nullable Distribution surveyed;
 
+  private boolean even;
   private boolean busy;
   private boolean updatedInLapse;
   private boolean planIsNew;
@@ -113,6 +115,8 @@ public final class EvenSpread implements Part {
         Event.PlanChanged.class,
         (it, _, _) -> {
           rules = it.placement();
+          even = SpreadPlan.isEven(it);
+          placement.expectAllotment(even);
           newIps.plan(it);
           input = null;
           planIsNew = true;
@@ -133,12 +137,12 @@ public final class EvenSpread implements Part {
     planIsNew = false;
   }
 
-  /** Adds the allotment to the standing that {@code placement} has just brought up to date. */
+  @Override
   @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
   public void update(int bytesMax, long nowNanos) {
     room = bytesMax;
     wasCandidate |= own.wanted().settled();
-    if (!rules.even() && declared == null) {
+    if (!even && declared == null) {
       return;
     }
     Map<ServiceIp, String> elected = ownership.table().owners();
@@ -158,7 +162,7 @@ public final class EvenSpread implements Part {
     surveyed = null;
     busy = true;
     updatedInLapse = !step.hasLease();
-    if (rules.even()) {
+    if (even) {
       boolean waited = declared == null || !lacking.isEmpty();
       readPeers(next.standings);
       if (!lacking.isEmpty()) {
@@ -183,7 +187,7 @@ public final class EvenSpread implements Part {
     Set<String> heard = members.nodesWithFields();
     lacking =
         heard.stream()
-            .filter(peer -> !standings.spreads(peer) && members.sharesServicesWith(peer))
+            .filter(peer -> !standings.allots(peer) && members.sharesServicesWith(peer))
             .toList();
     Map<String, Allotment> allotments = new HashMap<>();
     for (String peer : heard) {
@@ -328,15 +332,15 @@ public final class EvenSpread implements Part {
     }
   }
 
-  /** Returns the new IPs that another node is expected to take. */
-  public SortedSet<ServiceIp> waiting() {
-    return newIps.waiting();
+  @Override
+  public ClaimRule claimRule() {
+    return new SpreadRule(newIps.waiting());
   }
 
   /** Returns why the setting is not in full effect. */
   @Override
   public List<Problem> problems() {
-    if (rules.even() && !lacking.isEmpty()) {
+    if (even && !lacking.isEmpty()) {
       return lacking.stream().map(EvenSpread::waitingFor).toList();
     }
     boolean cut =

@@ -31,7 +31,7 @@ final class NewIps {
   void plan(Event.PlanChanged changed) {
     List<ServicePlan> before = services;
     services = changed.plan().services();
-    if (changed.placement().even()) {
+    if (SpreadPlan.isEven(changed)) {
       Set<ServiceIp> known = HashSet.newHashSet(before.size());
       forEachIp(before, known::add);
       forEachIp(

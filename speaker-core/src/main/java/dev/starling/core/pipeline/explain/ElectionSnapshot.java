@@ -32,9 +32,9 @@ public record ElectionSnapshot(
     List<Grace> graces,
     Map<ServiceIp, Set<String>> unfit,
     FeatureValues features) {
-  /** Whether all members have {@code spread: even}. */
-  public boolean spreadsEvenly() {
-    return !facts.isEmpty() && facts.keySet().stream().allMatch(outcome.standings()::spreads);
+  /** Whether all members declare an {@code Allotment}. */
+  public boolean allMembersAllot() {
+    return !facts.isEmpty() && facts.keySet().stream().allMatch(outcome.standings()::allots);
   }
 
   /** A member and the name of its node. */

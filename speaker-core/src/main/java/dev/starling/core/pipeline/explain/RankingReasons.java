@@ -23,8 +23,8 @@ public record RankingReasons(IpRanking ranking, Standings standings, boolean any
   /** What puts the first candidate ahead of the others. */
   public enum Decider {
     HASH,
-    /** Its allotment under {@code spread: even}. */
-    SPREAD,
+    /** The {@code Allotment} that it has declared. */
+    ALLOTMENT,
     /** A setting, or the health of the nodes. */
     PLACEMENT
   }
@@ -70,7 +70,7 @@ public record RankingReasons(IpRanking ranking, Standings standings, boolean any
       return Decider.HASH;
     }
     if (winsByAllotment(candidates.getFirst(), candidates.get(1))) {
-      return Decider.SPREAD;
+      return Decider.ALLOTMENT;
     }
     // The first candidate still wins from the last place of the hash.
     List<String> reversed =

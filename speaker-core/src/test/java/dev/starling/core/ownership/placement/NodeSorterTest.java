@@ -86,7 +86,7 @@ class NodeSorterTest {
     assertThat(Standing.NEUTRAL.with(allotment, 200).allotment()).isEqualTo(allotment);
     assertThat(Standing.NEUTRAL.with(allotment, 30).allotment().generations())
         .isEqualTo(Map.of(IPS.get(7), 300, IPS.get(9), 2));
-    assertThat(Standing.NEUTRAL.with(allotment, 0).spreads()).isFalse();
+    assertThat(Standing.NEUTRAL.with(allotment, 0).allots()).isFalse();
   }
 
   private Standing anyStanding() {
@@ -98,6 +98,7 @@ class NodeSorterTest {
             false,
             someIps());
     return Standing.of(
+            SeverityCodec.HOSTS,
             anyBid(ServiceHealth.HEALTHY),
             Standing.LONG_AGO,
             0,

@@ -24,7 +24,8 @@ public final class PeerStandings {
   public static List<Byte> field(
       boolean stable, SortedSet<ServiceIp> held, @Nullable Allotment allotment) {
     var bid = new Bid(ServiceHealth.HEALTHY, stable, Bid.UNLISTED);
-    Standing plain = Standing.of(bid, Standing.LONG_AGO, 0, List.of(), held, 16_000);
+    Standing plain =
+        Standing.of(SeverityCodec.HOSTS, bid, Standing.LONG_AGO, 0, List.of(), held, 16_000);
     return (allotment == null ? plain : plain.with(allotment, 16_000)).field();
   }
 }

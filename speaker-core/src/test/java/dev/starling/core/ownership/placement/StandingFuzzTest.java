@@ -14,13 +14,20 @@ class StandingFuzzTest {
   @FuzzTest
   void anAcceptedStandingIsWrittenBackAndOnlyReordersTheNodes(byte[] bytes) {
     Standing read =
-        Standing.parse(IntStream.range(0, bytes.length).mapToObj(i -> bytes[i]).toList());
+        Standing.parse(
+            SeverityCodec.HOSTS, IntStream.range(0, bytes.length).mapToObj(i -> bytes[i]).toList());
     if (read == null) {
       return;
     }
     Standing again =
         Standing.of(
-            read.fallback(), read.stableMillis(), 0, List.of(), read.held(), 17 * bytes.length);
+            SeverityCodec.HOSTS,
+            read.fallback(),
+            read.stableMillis(),
+            0,
+            List.of(),
+            read.held(),
+            17 * bytes.length);
     assertThat(again.held()).isEqualTo(read.held());
     assertThat(again.with(read.allotment(), 34 * bytes.length).allotment())
         .isEqualTo(read.allotment());

@@ -22,7 +22,9 @@ class StandingTest {
   /** Other releases read these bytes. */
   @Test
   void theBytesAreThoseOfTheWireProtocol() {
-    Standing standing = Standing.of(Bid.NEUTRAL, 30_000, 7, List.of(WEB), setOf(V4, NEXT), 1_000);
+    Standing standing =
+        Standing.of(
+            SeverityCodec.HOSTS, Bid.NEUTRAL, 30_000, 7, List.of(WEB), setOf(V4, NEXT), 1_000);
 
     assertThat(hex(standing))
         .isEqualTo(
@@ -38,12 +40,16 @@ class StandingTest {
 
   @Test
   void aFieldThatIsCutShortIsRefusedAndALongerOneIsRead() {
-    List<Byte> field = Standing.of(Bid.NEUTRAL, 0, 0, List.of(WEB), setOf(V4, NEXT), 1_000).field();
+    List<Byte> field =
+        Standing.of(SeverityCodec.HOSTS, Bid.NEUTRAL, 0, 0, List.of(WEB), setOf(V4, NEXT), 1_000)
+            .field();
     for (int length = 0; length < field.size(); length++) {
-      assertThat(Standing.parse(field.subList(0, length))).isNull();
+      assertThat(Standing.parse(SeverityCodec.HOSTS, field.subList(0, length))).isNull();
     }
 
-    Standing longer = Standing.parse(Stream.concat(field.stream(), Stream.of((byte) 7)).toList());
+    Standing longer =
+        Standing.parse(
+            SeverityCodec.HOSTS, Stream.concat(field.stream(), Stream.of((byte) 7)).toList());
 
     assertThat(Objects.requireNonNull(longer).held()).containsExactly(V4, NEXT);
   }
@@ -51,7 +57,8 @@ class StandingTest {
   @Test
   void whatDoesNotFitIsLeftOutButNeverAPartOfAService() {
     for (int room = 18; room <= 51; room++) {
-      Standing standing = Standing.of(Bid.NEUTRAL, 0, 0, List.of(WEB), setOf(V4, NEXT), room);
+      Standing standing =
+          Standing.of(SeverityCodec.HOSTS, Bid.NEUTRAL, 0, 0, List.of(WEB), setOf(V4, NEXT), room);
 
       assertThat(standing.field()).hasSizeLessThanOrEqualTo(room);
       assertThat(standing.entries()).hasSize(room >= 44 ? 2 : 0);
@@ -61,10 +68,13 @@ class StandingTest {
   @Test
   void aWeightFollowsTheBytesThatOlderReleasesRead() {
     var entry = new Standing.Entry(WEB.bid().withWeight(200), false, List.of(V4));
-    assertThat(hex(Standing.of(Bid.NEUTRAL, 0, 0, List.of(entry), setOf(), 100)))
+    assertThat(
+            hex(Standing.of(SeverityCodec.HOSTS, Bid.NEUTRAL, 0, 0, List.of(entry), setOf(), 100)))
         .endsWith("0001" + "1101" + "000100c0000264" + "0000" + "c8");
     for (int room = 18; room <= 40; room++) {
-      Standing standing = Standing.of(Bid.NEUTRAL, 0, 0, List.of(entry), setOf(V4, NEXT), room);
+      Standing standing =
+          Standing.of(
+              SeverityCodec.HOSTS, Bid.NEUTRAL, 0, 0, List.of(entry), setOf(V4, NEXT), room);
       assertThat(standing.field()).hasSizeLessThanOrEqualTo(room);
       assertThat(standing.entries().get(V4)).isEqualTo(room >= 28 ? entry : null);
     }

@@ -25,7 +25,9 @@ class StandingsTest {
   void aNodeThatLosesTheSubnetOfOneIpLosesAllIpsOfTheServiceAlsoIfOnlyItsPeerKeepsThemTogether() {
     var entry = new Standing.Entry(Bid.NEUTRAL, true, List.of(V4, V6));
     Standings standings =
-        with(Standing.of(Bid.NEUTRAL, 0, 0, List.of(entry), new TreeSet<>(), 100));
+        with(
+            Standing.of(
+                SeverityCodec.HOSTS, Bid.NEUTRAL, 0, 0, List.of(entry), new TreeSet<>(), 100));
     SortedMap<String, NodeFacts> facts = Cast.facts("a", "b");
     var lost = new TreeSet<>(List.of(new Subnet(ServiceIp.of("2001:db8::"), 64)));
     facts.put("a", new NodeFacts("a", true, true, false, Cast.setOf(Cast.ETH0), lost));
@@ -41,12 +43,19 @@ class StandingsTest {
     Standings holding =
         with(
             Standing.of(
-                Bid.NEUTRAL, Standing.LONG_AGO, 0, List.of(), new TreeSet<>(List.of(V6)), 100));
+                SeverityCodec.HOSTS,
+                Bid.NEUTRAL,
+                Standing.LONG_AGO,
+                0,
+                List.of(),
+                new TreeSet<>(List.of(V6)),
+                100));
     var waiting = new Bid(ServiceHealth.HEALTHY, false, Bid.UNLISTED);
 
     assertThat(holding.changedSince(with(Standing.NEUTRAL))).containsExactly(V6);
     assertThat(
-            with(Standing.of(waiting, 0, 0, List.of(), new TreeSet<>(), 100)).changedSince(holding))
+            with(Standing.of(SeverityCodec.HOSTS, waiting, 0, 0, List.of(), new TreeSet<>(), 100))
+                .changedSince(holding))
         .isNull();
   }
 

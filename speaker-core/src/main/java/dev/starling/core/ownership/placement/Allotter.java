@@ -1,0 +1,21 @@
+package dev.starling.core.ownership.placement;
+
+import dev.starling.core.step.Part;
+
+/**
+ * The way by which an optional feature ranks the nodes: a part that chooses this node's {@link
+ * Allotment}, and passes it to {@link Placement#declare}. Health, {@code prefer} and {@code
+ * failback} come before an allotment, and the hash after it.
+ *
+ * <p>The feature only decides what its own node declares. All nodes then rank by the same
+ * declarations, so they agree on the owner even if n1 has the feature turned on and n2 has not.
+ */
+public interface Allotter extends Part {
+  /**
+   * Brings the allotment up to date, after {@link Placement#update} has done so for the rest of the
+   * standing. Runs before a description is sent, and after an election.
+   *
+   * @param bytesMax the room that the description has for the standing
+   */
+  void update(int bytesMax, long nowNanos);
+}
