@@ -1,8 +1,8 @@
 package dev.starling.kube.deadnode;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.deadnode.rules.HostProbeResult;
-import dev.starling.kube.deadnode.rules.HostProbeResult.Way;
+import dev.starling.kube.deadnode.hosts.HostProbeResult;
+import dev.starling.kube.deadnode.hosts.HostProbeResult.Way;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

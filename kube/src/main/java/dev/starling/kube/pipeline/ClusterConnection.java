@@ -8,8 +8,6 @@ import dev.starling.kube.accept.EditGate;
 import dev.starling.kube.client.ApiConnection;
 import dev.starling.kube.client.KubeAccess;
 import dev.starling.kube.client.KubeTimes;
-import dev.starling.kube.deadnode.DeadNodes;
-import dev.starling.kube.deadnode.rules.Scope;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.bgp.BgpObjects;
@@ -19,6 +17,7 @@ import dev.starling.kube.plan.bgp.BgpPlanner;
 import dev.starling.kube.pod.termination.Termination;
 import dev.starling.kube.pod.termination.TerminationWatch;
 import dev.starling.kube.watch.BgpCheck;
+import dev.starling.kube.watch.ClusterObserver;
 import dev.starling.kube.watch.KubeSettings;
 import dev.starling.kube.watch.KubeSource;
 import dev.starling.kube.watch.KubeStatus;
@@ -83,7 +82,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   private @Nullable RouteRecorder routes;
   private @Nullable AssignFeed assign;
   private @Nullable EditGate gate;
-  private @Nullable DeadNodes deadNodes;
+  private final List<ClusterObserver> observers = new ArrayList<>();
   private SourceMonitor monitor = new SourceMonitor(_ -> {}, _ -> {});
   private final Object life = new Object();
   private boolean told;
@@ -220,10 +219,10 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
     gate = enabled;
   }
 
-  /** Also serves the marking of dead nodes' Pods. Call it before {@link #start}. */
-  public void enableDeadNodes(DeadNodes receiver) {
-    annotations.add(Scope.ANNOTATION);
-    deadNodes = receiver;
+  /** Shares the connection and the snapshots. Call it before {@link #start}. */
+  public void attach(ClusterObserver observer) {
+    annotations.addAll(observer.annotations());
+    observers.add(observer);
   }
 
   /**
@@ -276,9 +275,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
     if (assign != null) {
       assign.snapshot(snapshot);
     }
-    if (deadNodes != null) {
-      deadNodes.snapshot(snapshot);
-    }
+    observers.forEach(it -> it.snapshot(snapshot));
     known.accept(snapshot);
   }
 
@@ -341,9 +338,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
       source.allowBursts();
       assign.connect(api, config, source);
     }
-    if (deadNodes != null) {
-      deadNodes.connect(access, api);
-    }
+    observers.forEach(it -> it.connect(access, api));
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
     KubeWrites writes = isWriting() ? writes(api, AnnouncingProtocol.LAYER2) : null;
     source.start();

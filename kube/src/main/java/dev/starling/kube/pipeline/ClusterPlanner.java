@@ -117,7 +117,7 @@ public final class ClusterPlanner {
   private final UnplannedLog log;
   private volatile List<Unplanned> unplanned = List.of();
   private volatile Supplier<List<ClusterService>> services = List::of;
-  private volatile Consumer<Map<ObjectName, ServiceVerdict>> verdicts = _ -> {};
+  private Consumer<Map<ObjectName, ServiceVerdict>> verdicts = _ -> {};
   private volatile String problem = "";
   private String countingPools = "";
 
@@ -177,7 +177,7 @@ public final class ClusterPlanner {
 
   /** Passes on the verdicts of each plan. Call it before the first snapshot. */
   public void shareVerdicts(Consumer<Map<ObjectName, ServiceVerdict>> receiver) {
-    verdicts = receiver;
+    verdicts = verdicts.andThen(receiver);
   }
 
   public void replan() {

@@ -3,8 +3,8 @@ package dev.starling.kube.deadnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.deadnode.rules.HostProbeResult;
-import dev.starling.kube.deadnode.rules.HostProbeResult.Way;
+import dev.starling.kube.deadnode.hosts.HostProbeResult;
+import dev.starling.kube.deadnode.hosts.HostProbeResult.Way;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -7,9 +7,9 @@ import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.deadnode.DeadNodeProber;
-import dev.starling.kube.deadnode.DeadNodes;
-import dev.starling.kube.deadnode.rules.Authority;
-import dev.starling.kube.deadnode.rules.MarkerStatus;
+import dev.starling.kube.deadnode.marks.DeadNodes;
+import dev.starling.kube.deadnode.marks.rules.Authority;
+import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
 import dev.starling.membership.Membership;
 import dev.starling.membership.PeerQueries;
 import dev.starling.settings.config.KubernetesSection;
@@ -51,13 +51,7 @@ final class DeadNodeWiring {
     deadNodes =
         kubernetes == null || mode == DeadNodeMode.IGNORE
             ? null
-            : new DeadNodes(
-                config.node(),
-                mode == DeadNodeMode.MARK,
-                MarkSettings.of(kubernetes).allServices(),
-                MarkSettings.of(kubernetes).backends(),
-                kubernetes.events(),
-                peers);
+            : new DeadNodes(config.node(), MarkSettings.of(config), kubernetes.events(), peers);
   }
 
   /** Call it before the group is joined. */

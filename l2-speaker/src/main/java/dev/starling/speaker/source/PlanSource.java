@@ -6,8 +6,8 @@ import dev.starling.core.Owners;
 import dev.starling.core.announce.l2.ReservedAddresses;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.kube.deadnode.DeadNodes;
 import dev.starling.kube.pipeline.ClusterService;
+import dev.starling.kube.watch.ClusterObserver;
 import dev.starling.membership.View;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.files.BackgroundWriter;
@@ -43,8 +43,8 @@ public interface PlanSource extends AutoCloseable {
     return List.of();
   }
 
-  /** Gives {@code deadNodes} the API server and its snapshots. Call it before {@link #watch}. */
-  default void supply(DeadNodes deadNodes) {}
+  /** Gives {@code observer} the API server and its snapshots. Call it before {@link #watch}. */
+  default void supply(ClusterObserver observer) {}
 
   /** Gives {@code deadPods} the nodes and the endpoints. Call it before {@link #watch}. */
   default void supply(DeadPods deadPods) {}

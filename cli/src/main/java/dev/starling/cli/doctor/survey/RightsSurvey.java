@@ -11,7 +11,7 @@ import dev.starling.kube.client.ApiRequest;
 import dev.starling.kube.client.ApiRequests;
 import dev.starling.kube.client.KubeAccess;
 import dev.starling.kube.client.KubeTimes;
-import dev.starling.kube.deadnode.PodRequests;
+import dev.starling.kube.deadnode.marks.PodRequests;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Variables;

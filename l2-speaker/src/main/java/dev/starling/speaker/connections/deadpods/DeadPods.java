@@ -4,13 +4,13 @@ import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.deadnode.DeadNodeProber;
-import dev.starling.kube.deadnode.DeadNodeProblems;
-import dev.starling.kube.deadnode.rules.Action;
-import dev.starling.kube.deadnode.rules.Avoidance;
-import dev.starling.kube.deadnode.rules.HostProbeResult;
-import dev.starling.kube.deadnode.rules.NodeZone;
-import dev.starling.kube.deadnode.rules.PodProbe;
-import dev.starling.kube.deadnode.rules.Scope;
+import dev.starling.kube.deadnode.avoid.Avoidance;
+import dev.starling.kube.deadnode.avoid.AvoidanceProblems;
+import dev.starling.kube.deadnode.avoid.HostProbe;
+import dev.starling.kube.deadnode.avoid.NodeZone;
+import dev.starling.kube.deadnode.avoid.PodProbe;
+import dev.starling.kube.deadnode.hosts.HostAddresses;
+import dev.starling.kube.deadnode.hosts.HostProbeResult;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.watch.readers.CountedSlice;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class DeadPods implements Membership.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(DeadPods.class);
 
-  private record Result(Action.Probe probe, HostProbeResult result) {}
+  private record Result(HostProbe probe, HostProbeResult result) {}
 
   private final String node;
   private final Upkeep upkeep = new Upkeep("dead-pods");
@@ -159,10 +159,10 @@ public final class DeadPods implements Membership.Listener {
       Snapshot snapshot, Supplier<List<CountedSlice>> allSlices, BooleanSupplier watching) {
     hasApi = watching;
     self = NodeZone.of(node, snapshot);
-    speakers = Scope.nodesOf(snapshot).keySet();
+    speakers = HostAddresses.nodesOf(snapshot).keySet();
     slices = allSlices;
     services = snapshot.services().values();
-    Map<String, List<ServiceIp>> next = Scope.hostsOf(snapshot);
+    Map<String, List<ServiceIp>> next = HostAddresses.hostsOf(snapshot);
     next.remove(node);
     if (!next.equals(expected)) {
       expected = next;
@@ -200,8 +200,8 @@ public final class DeadPods implements Membership.Listener {
   public List<Problem> problems() {
     return switch (upkeep.failure()) {
       case null -> problems;
-      case IOException e -> List.of(DeadNodeProblems.notAvoided(PodRules.refusal(e)));
-      case Exception e -> List.of(DeadNodeProblems.notAvoided("of an internal error: " + e));
+      case IOException e -> List.of(AvoidanceProblems.notAvoided(PodRules.refusal(e)));
+      case Exception e -> List.of(AvoidanceProblems.notAvoided("of an internal error: " + e));
     };
   }
 
@@ -212,7 +212,7 @@ public final class DeadPods implements Membership.Listener {
     }
     if (!enabled || !rules.isPossible(expected.values(), System.nanoTime())) {
       avoidance = null;
-      problems = enabled ? DeadNodeProblems.ofAvoidance(rules.obstacle(), List.of()) : List.of();
+      problems = enabled ? AvoidanceProblems.ofAvoidance(rules.obstacle(), List.of()) : List.of();
       return rules.apply(Avoidance.Rules.NONE, System.nanoTime());
     }
     Avoidance decisions = avoidance == null ? new Avoidance() : avoidance;
@@ -240,9 +240,9 @@ public final class DeadPods implements Membership.Listener {
       rules.trials.due(cluster, next, slices, System.nanoTime()).forEach(rules::test);
     }
     List<Problem> found =
-        new ArrayList<>(DeadNodeProblems.ofAvoidance("", decisions.hosts.unprobed()));
-    DeadNodeProblems.ofFirewall(rules.trials).ifPresent(found::add);
-    DeadNodeProblems.avoided(next, rules.gap()).ifPresent(found::add);
+        new ArrayList<>(AvoidanceProblems.ofAvoidance("", decisions.hosts.unprobed()));
+    AvoidanceProblems.ofFirewall(rules.trials).ifPresent(found::add);
+    AvoidanceProblems.avoided(next, rules.gap()).ifPresent(found::add);
     problems = List.copyOf(found);
     return Math.min(restMillis, decisions.restMillis(System.nanoTime()));
   }
@@ -286,7 +286,7 @@ public final class DeadPods implements Membership.Listener {
     Thread.ofVirtual().name("dead-pods-probe").start(work);
   }
 
-  private void send(Action.Probe probe, DeadNodeProber prober) {
+  private void send(HostProbe probe, DeadNodeProber prober) {
     Runnable work =
         () -> {
           try {

@@ -1,8 +1,8 @@
 package dev.starling.speaker.connections.deadpods;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.deadnode.rules.Avoidance;
-import dev.starling.kube.deadnode.rules.SilentHosts;
+import dev.starling.kube.deadnode.avoid.Avoidance;
+import dev.starling.kube.deadnode.avoid.SilentHosts;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.speaker.connections.kernel.Routine;
 import java.io.IOException;

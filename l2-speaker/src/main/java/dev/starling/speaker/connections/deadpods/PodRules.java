@@ -2,8 +2,8 @@ package dev.starling.speaker.connections.deadpods;
 
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.deadnode.rules.Avoidance;
-import dev.starling.kube.deadnode.rules.RedrawTrials;
+import dev.starling.kube.deadnode.avoid.Avoidance;
+import dev.starling.kube.deadnode.avoid.RedrawTrials;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.kube.deadnode.rules.Guard;
-import dev.starling.kube.deadnode.rules.MarkerStatus;
-import dev.starling.kube.deadnode.rules.WriteResult;
+import dev.starling.kube.deadnode.marks.rules.Guard;
+import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
+import dev.starling.kube.deadnode.marks.rules.WriteResult;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 

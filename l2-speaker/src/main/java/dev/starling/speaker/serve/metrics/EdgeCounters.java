@@ -4,7 +4,7 @@ import dev.starling.arpndp.responder.AnswerKind;
 import dev.starling.arpndp.responder.Counters;
 import dev.starling.arpndp.responder.FrameDropReason;
 import dev.starling.election.Subnet;
-import dev.starling.kube.deadnode.rules.MarkerStatus;
+import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.loop.EventQueue;

@@ -10,7 +10,6 @@ import dev.starling.ipam.AllocatorStatus;
 import dev.starling.kube.accept.EditGate;
 import dev.starling.kube.assign.Assigner;
 import dev.starling.kube.client.KubeAccess;
-import dev.starling.kube.deadnode.DeadNodes;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.WithheldReason;
@@ -25,6 +24,7 @@ import dev.starling.kube.pipeline.ProxyChecks;
 import dev.starling.kube.plan.IgnoredAnnotations;
 import dev.starling.kube.plan.Unplanned;
 import dev.starling.kube.pod.termination.Termination;
+import dev.starling.kube.watch.ClusterObserver;
 import dev.starling.kube.watch.readers.CountedSlice;
 import dev.starling.kube.write.rules.Conflict;
 import dev.starling.kube.write.rules.Members;
@@ -79,7 +79,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private volatile @Nullable EditGate gate;
   private volatile @Nullable ClusterConnection connection;
   private volatile boolean uninstalled;
-  private @Nullable DeadNodes deadNodes;
+  private final List<ClusterObserver> observers = new ArrayList<>();
   private @Nullable DeadPods deadPods;
   private Consumer<Event> events = _ -> {};
 
@@ -143,18 +143,16 @@ public final class KubernetesPlanSource implements PlanSource {
     gate = edits;
     opened.enableGate(edits);
     planner.enableReview(PlanInputs.reviewedBy(edits, assign));
-    if (deadNodes != null) {
-      opened.enableDeadNodes(deadNodes);
-    }
+    observers.forEach(opened::attach);
     opened.enableMonitor(events);
     connection = opened;
     opened.start();
   }
 
   @Override
-  public void supply(DeadNodes receiver) {
-    deadNodes = receiver;
-    planner.shareVerdicts(receiver::planned);
+  public void supply(ClusterObserver observer) {
+    observers.add(observer);
+    planner.shareVerdicts(observer::planned);
   }
 
   @Override

@@ -1,0 +1,80 @@
+package dev.starling.kube.deadnode.avoid;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.hosts.Timer;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/**
+ * Holds back the new Pods of a node that has booted or joined, until the Pod network has reached
+ * the node. A kubelet probes its Pods locally, so it reports them as ready before a tunnel is up.
+ */
+final class Arrival {
+  /** The plugin's files survive a boot, so Pods may start long before its agent. */
+  static final long BOOT_MILLIS = 60_000;
+
+  /** The agent of a new node installs those files itself. A scale-out should not wait for long. */
+  static final long JOIN_MILLIS = 20_000;
+
+  /** A Pod that is first ready this long after its host needs no proof. */
+  private static final long WATCH_MILLIS = 300_000;
+
+  /** The port of each Pod that is held back, or 0. The next one to probe comes first. */
+  final SequencedMap<ServiceIp, Integer> held = new LinkedHashMap<>();
+
+  /** The families, by whether they are IPv6, that have reached a Pod. Each has its own tunnel. */
+  private final Set<Boolean> reached = new HashSet<>();
+
+  private final Timer deadline = new Timer();
+  private long holdMillis;
+  private boolean open;
+  private boolean hasPods;
+
+  /** Begins the wait. It ends {@code holdMillis} after the first Pod, if policies stop probes. */
+  void begin(long holdMillis, long nowNanos) {
+    this.holdMillis = holdMillis;
+    held.clear();
+    reached.clear();
+    open = true;
+    hasPods = false;
+    postpone(nowNanos);
+  }
+
+  void postpone(long nowNanos) {
+    deadline.start(nowNanos, hasPods ? holdMillis : WATCH_MILLIS);
+  }
+
+  /** Takes the ready Pods that need the Pod network, and that are not in doubt already. */
+  void listed(Map<ServiceIp, Integer> pods, long nowNanos) {
+    if (open && !deadline.isRunning(nowNanos)) {
+      end();
+    }
+    if (open) {
+      held.keySet().retainAll(pods.keySet());
+      held.putAll(pods);
+      held.keySet().removeIf(it -> reached.contains(it.isIpv6()));
+      if (!hasPods && !(held.isEmpty() && reached.isEmpty())) {
+        hasPods = true;
+        postpone(nowNanos);
+      }
+    }
+  }
+
+  /** Takes a Pod that has accepted a probe, and returns whether that releases any. */
+  boolean reached(ServiceIp pod) {
+    reached.add(pod.isIpv6());
+    return held.keySet().removeIf(it -> it.isIpv6() == pod.isIpv6());
+  }
+
+  void end() {
+    open = false;
+    held.clear();
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+}

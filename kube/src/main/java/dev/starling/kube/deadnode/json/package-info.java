@@ -1,5 +1,0 @@
-/** The JSON that marking reads and writes. Pure. */
-@NullMarked
-package dev.starling.kube.deadnode.json;
-
-import org.jspecify.annotations.NullMarked;

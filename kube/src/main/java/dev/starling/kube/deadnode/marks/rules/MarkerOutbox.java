@@ -1,0 +1,46 @@
+package dev.starling.kube.deadnode.marks.rules;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Collects the actions of a step, and counts results. */
+final class MarkerOutbox {
+  private final List<Action> actions = new ArrayList<>();
+  private final Map<WriteResult, Long> writes = new EnumMap<>(WriteResult.class);
+  private final Map<Guard, Long> skips = new EnumMap<>(Guard.class);
+
+  void add(Action action) {
+    actions.add(action);
+  }
+
+  void log(String event, boolean warning, String node, String text) {
+    add(new Action.Log(event, warning, node, "", text));
+  }
+
+  void skipped(String node, Guard guard, String what) {
+    skips.merge(guard, 1L, Long::sum);
+    boolean routine = guard == Guard.SPEAKER_LEFT || guard == Guard.PORT_CLOSED;
+    String text = "not marking " + what + " of " + node + ": " + guard.text();
+    add(new Action.Log("dead-node-skipped", !routine, node, guard.word(), text));
+  }
+
+  void count(WriteResult result) {
+    writes.merge(result, 1L, Long::sum);
+  }
+
+  Map<WriteResult, Long> writes() {
+    return Map.copyOf(writes);
+  }
+
+  Map<Guard, Long> skips() {
+    return Map.copyOf(skips);
+  }
+
+  List<Action> take() {
+    List<Action> taken = List.copyOf(actions);
+    actions.clear();
+    return taken;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.starling.kube.deadnode.marks.rules;
+
+import dev.starling.core.step.time.Instants;
+import dev.starling.kube.deadnode.hosts.Timer;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The slices that the next marks are chosen from. They are listed on demand, not watched. */
+final class SliceCache {
+  /** How long a list may serve after it has arrived. */
+  private static final long FRESH_MILLIS = 3_000;
+
+  private static final long RETRY_MILLIS = 100;
+  private static final long RETRY_MAX_MILLIS = 2_000;
+
+  private final Timer fresh = new Timer();
+  private final Timer retry = new Timer();
+  private MarkerInput.@Nullable Listed last;
+  private boolean pending;
+  private int failures;
+
+  /** Returns fresh slices that were requested after {@code sinceNanos}, or null. */
+  @Nullable List<Slice> get(String node, long sinceNanos, long nowNanos) {
+    MarkerInput.Listed listed = last;
+    return listed != null
+            && fresh.isRunning(nowNanos)
+            && listed.request().nodes().contains(node)
+            && listed.request().sentNanos() - sinceNanos >= 0
+        ? listed.slices()
+        : null;
+  }
+
+  void request(Set<String> namespaces, Set<String> nodes, long nowNanos, MarkerOutbox out) {
+    if (!pending && !retry.isRunning(nowNanos)) {
+      pending = true;
+      out.add(new Action.ListSlices(namespaces, nodes, failures + 1, nowNanos));
+    }
+  }
+
+  void listed(MarkerInput.Listed listed, long nowNanos) {
+    pending = false;
+    failures = 0;
+    last = listed;
+    fresh.start(nowNanos, FRESH_MILLIS);
+  }
+
+  void failed(MarkerInput.ListFailed failure, long nowNanos, MarkerOutbox out) {
+    pending = false;
+    if (failures == 0) {
+      String node = String.join(", ", new TreeSet<>(failure.request().nodes()));
+      String text = "cannot list the endpoints of " + node + ", retrying: " + failure.why();
+      out.log("dead-node-request-failed", true, node, text);
+    }
+    backOff(nowNanos);
+  }
+
+  /** Drops the list, and delays the next one, which opens a new connection. */
+  void backOff(long nowNanos) {
+    last = null;
+    retry.start(nowNanos, Instants.doubled(RETRY_MILLIS, failures++, RETRY_MAX_MILLIS));
+  }
+
+  /** Frees the memory once no departure is open. */
+  void clear() {
+    last = null;
+    failures = 0;
+  }
+}
