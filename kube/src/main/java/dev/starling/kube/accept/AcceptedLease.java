@@ -15,6 +15,7 @@ import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.ApiStatus;
 import dev.starling.kube.client.json.JsonBody;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Violation.ObjectKey;
@@ -41,9 +42,8 @@ public final class AcceptedLease {
   private static final int EVENT_PREFIX_MAX = 200;
   private static final ObjectReader<Metadata> METADATA =
       json -> {
-        Metadata metadata = Metadata.withAnnotation(ANNOTATION::equals);
-        metadata.read(json);
-        return metadata.with(metadata, 0);
+        Metadata metadata = MetadataReader.withAnnotation(ANNOTATION::equals).readObject(json);
+        return metadata.with(metadata);
       };
 
   private final ApiRequests api;

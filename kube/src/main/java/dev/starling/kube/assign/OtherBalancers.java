@@ -8,6 +8,7 @@ import dev.starling.kube.assign.json.KubeVipPodReader;
 import dev.starling.kube.client.KubeResource;
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.ObjectName;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class OtherBalancers {
           "app.kubernetes.io/name in (kube-vip,kube-vip-ds,kube-vip-cloud-provider)",
           "app=kube-vip");
   private static final String CILIUM_POOLS = "ciliumloadbalancerippools";
+  private static final MetadataReader METADATA = MetadataReader.bare();
 
   private final List<String> classes;
   private final Function<KubeResource<ObjectName>, KindWatch<ObjectName>> open;
@@ -73,8 +75,7 @@ final class OtherBalancers {
   }
 
   private static @Nullable ApiObject<ObjectName> name(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.withLabel(_ -> false);
-    metadata.read(json);
+    Metadata metadata = METADATA.readObject(json);
     return metadata.with(metadata.name(), Weight.OBJECT);
   }
 

@@ -23,7 +23,6 @@ import dev.starling.kube.watch.KubeSource;
 import dev.starling.kube.watch.KubeStatus;
 import dev.starling.kube.watch.cache.SnapshotFallback;
 import dev.starling.kube.watch.readers.CountedSlice;
-import dev.starling.kube.watch.readers.PoolReader;
 import dev.starling.kube.write.KubeWrites;
 import dev.starling.kube.write.WriterPlace;
 import dev.starling.kube.write.key.KeyProblems;
@@ -215,7 +214,6 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
 
   /** Also stores the accepted configuration. Call it before {@link #start}. */
   public void enableGate(EditGate enabled) {
-    annotations.add(PoolReader.SPEC);
     gate = enabled;
   }
 

@@ -143,9 +143,7 @@ public final class KubeSource implements AutoCloseable {
             health),
         reflector(
             KubeResource.optional(
-                "ipaddresspools",
-                metallb + "/ipaddresspools",
-                new PoolReader(kept, kept.test(PoolReader.SPEC))),
+                "ipaddresspools", metallb + "/ipaddresspools", PoolReader.withDefinition(kept)),
             pools,
             health),
         reflector(

@@ -1,9 +1,9 @@
 package dev.starling.kube.write;
 
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonTree;
+import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
-import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.write.rules.KeyRotation;
 import dev.starling.kube.write.rules.KeySecret;
 import java.io.IOException;
@@ -14,23 +14,20 @@ import tools.jackson.core.JsonParser;
 
 /** Reads a Secret's version and timestamps, but not its data. */
 public final class KeySecretReader implements ObjectReader<KeySecret> {
+  private static final MetadataReader METADATA =
+      MetadataReader.withAnnotation(KeyRotation.ROTATED_AT::equals);
+
   public KeySecretReader() {}
 
   @Override
   public @Nullable ApiObject<KeySecret> read(JsonParser json) throws IOException {
-    JsonTree metadata = JsonTree.readStrings(json).at("metadata");
-    String name = metadata.text("name");
-    if (name.isEmpty()) {
-      return null;
-    }
-    String version = metadata.text("resourceVersion");
-    String rotatedAt = metadata.at("annotations").text(KeyRotation.ROTATED_AT);
-    Instant createdAt = instant(metadata.text("creationTimestamp"));
-    KeySecret secret =
+    Metadata metadata = METADATA.readObject(json);
+    String rotatedAt = metadata.annotations().getOrDefault(KeyRotation.ROTATED_AT, "");
+    Instant createdAt = instant(metadata.created());
+    return metadata.with(
         createdAt == null
             ? null
-            : new KeySecret(version, createdAt, rotatedAt.isEmpty() ? null : rotatedAt);
-    return new ApiObject<>(new ObjectName(metadata.text("namespace"), name), version, secret);
+            : new KeySecret(metadata.version(), createdAt, rotatedAt.isEmpty() ? null : rotatedAt));
   }
 
   private static @Nullable Instant instant(String text) {

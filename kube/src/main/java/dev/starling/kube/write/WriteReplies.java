@@ -2,8 +2,8 @@ package dev.starling.kube.write;
 
 import dev.starling.kube.client.ApiReply;
 import dev.starling.kube.client.json.ApiStatus;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.JsonStream;
-import dev.starling.kube.client.json.JsonTree;
 import dev.starling.kube.write.rules.WriteOutcome;
 import java.io.IOException;
 import java.util.List;
@@ -23,6 +23,18 @@ final class WriteReplies {
   private static final int SERVER_FAULTS = 500;
   private static final long MILLIS_PER_SECOND = 1_000;
   private static final JsonFactory FACTORY = JsonStream.factory();
+  private static final Binder<Body> BINDER = Binder.of(Body.class);
+
+  /** The written object, or else the {@code Status} of a refusal. */
+  private record Body(Identity metadata, String message, String reason, Details details) {
+    static final Body NONE = new Body(new Identity("", ""), "", "", new Details(List.of()));
+  }
+
+  private record Identity(String uid, String resourceVersion) {}
+
+  private record Details(List<Cause> causes) {}
+
+  private record Cause(String reason) {}
 
   private WriteReplies() {}
 
@@ -31,11 +43,10 @@ final class WriteReplies {
 
   /** Returns the outcome of a request. {@code rule} names the RBAC permission that it needs. */
   static WriteOutcome outcome(ApiReply reply, String rule, Meaning meaning) {
-    JsonTree body = fields(reply);
+    Body body = body(reply);
     int code = reply.code();
     if (code >= 200 && code < 300) {
-      JsonTree metadata = body.at("metadata");
-      return new WriteOutcome.Written(metadata.text("uid"), metadata.text("resourceVersion"));
+      return new WriteOutcome.Written(body.metadata.uid, body.metadata.resourceVersion);
     }
     String why = why(reply, body);
     return switch (code) {
@@ -59,13 +70,13 @@ final class WriteReplies {
 
   /** Whether the server says that there is an object of that name already. */
   static boolean isThereAlready(ApiReply reply) {
-    return reply.code() == CONFLICT && fields(reply).text("reason").equals("AlreadyExists");
+    return reply.code() == CONFLICT && body(reply).reason.equals("AlreadyExists");
   }
 
   /** Whether a 403 is due to a terminating namespace, not to a missing permission. */
-  private static boolean isTerminating(JsonTree body) {
-    List<JsonTree> causes = body.objects("details", "causes");
-    return causes.stream().anyMatch(cause -> cause.text("reason").equals("NamespaceTerminating"));
+  private static boolean isTerminating(Body body) {
+    return body.details.causes.stream()
+        .anyMatch(cause -> cause.reason.equals("NamespaceTerminating"));
   }
 
   private static WriteOutcome named(WriteOutcome meaning, String why) {
@@ -77,8 +88,8 @@ final class WriteReplies {
     };
   }
 
-  private static String why(ApiReply reply, JsonTree body) {
-    String message = body.text("message");
+  private static String why(ApiReply reply, Body body) {
+    String message = body.message;
     return ApiStatus.oneLine(reply.code() + " " + (message.isEmpty() ? reply.body() : message));
   }
 
@@ -87,12 +98,12 @@ final class WriteReplies {
     return header.matches("\\d{1,6}") ? Long.parseLong(header) * MILLIS_PER_SECOND : 0;
   }
 
-  private static JsonTree fields(ApiReply reply) {
+  private static Body body(ApiReply reply) {
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), reply.body())) {
       json.nextToken();
-      return JsonTree.readStrings(json);
+      return BINDER.read(json);
     } catch (IOException | JacksonException e) {
-      return JsonTree.NONE;
+      return Body.NONE;
     }
   }
 }

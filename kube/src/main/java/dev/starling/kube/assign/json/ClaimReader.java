@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import java.io.IOException;
 import java.util.List;
@@ -12,16 +13,18 @@ import tools.jackson.core.JsonParser;
 
 /** Reads Leases as claims. A Lease that is no well-formed claim is not kept. */
 public final class ClaimReader implements ObjectReader<Claim> {
+  private static final MetadataReader METADATA =
+      MetadataReader.withAnnotation(ClaimFormat.HOLDERS::equals);
+
   @Override
   public @Nullable ApiObject<Claim> read(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.withAnnotation(ClaimFormat.HOLDERS::equals);
-    metadata.read(json);
+    Metadata metadata = METADATA.readObject(json);
     ServiceIp ip = ClaimFormat.ip(metadata.name().name());
     String text = metadata.annotations().get(ClaimFormat.HOLDERS);
     List<Claim.Holder> holders = text == null ? null : ClaimFormat.holders(text);
     long version = ApiObject.placeOf(metadata.version());
     if (ip == null || holders == null || version <= 0 || metadata.uid().isEmpty()) {
-      return metadata.with(null, 0);
+      return metadata.with(null);
     }
     return metadata.with(new Claim(ip, metadata.uid(), version, holders), metadata.bytes());
   }

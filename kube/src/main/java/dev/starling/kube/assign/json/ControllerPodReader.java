@@ -1,15 +1,16 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.ObjectName;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
@@ -27,6 +28,9 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
   /** Where MetalLB is usually installed. */
   private static final Set<String> NAMESPACES = Set.of("metallb-system", "metallb", "kube-system");
 
+  private static final Binder<Pod> BINDER =
+      MetadataReader.withLabel(NAME_LABELS::contains).binder(Pod.class);
+
   private final List<String> classes;
   private final List<String> ownNamespaces;
 
@@ -42,14 +46,10 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
 
   @Override
   public @Nullable ApiObject<ObjectName> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, draft::field);
-    boolean competes =
-        trusts(draft.metadata.name().namespace())
-            && draft.isMetalLb()
-            && draft.mayRun()
-            && serves(draft);
-    return draft.metadata.with(competes ? draft.metadata.name() : null, Weight.OBJECT);
+    Pod pod = BINDER.read(json);
+    ObjectName name = pod.metadata.name();
+    boolean competes = trusts(name.namespace()) && pod.isMetalLb() && pod.mayRun() && serves(pod);
+    return pod.metadata.with(competes ? name : null, Weight.OBJECT);
   }
 
   /** Any user can give an object MetalLB's labels, so only an administrator's namespaces count. */
@@ -57,58 +57,40 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
     return NAMESPACES.contains(namespace) || ownNamespaces.contains(namespace);
   }
 
-  private boolean serves(Draft pod) {
+  private boolean serves(Pod pod) {
     String served = pod.flag("lb-class");
     boolean unknown = served.contains("$");
     return !pod.flag("webhook-mode").equals("onlywebhook") && (unknown || classes.contains(served));
   }
 
-  private static final class Draft {
-    private final Metadata metadata = Metadata.withLabel(NAME_LABELS::contains);
-    private final List<String> arguments = new ArrayList<>();
-    private boolean hasMetalLbVariable;
-    private String phase = "";
+  private record Spec(List<Container> containers) {}
 
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "spec" -> JsonStream.object(json, this::spec);
-        case "status" -> phase = JsonStream.map(json, "phase"::equals).getOrDefault("phase", "");
-        default -> {}
-      }
-    }
+  private record Container(List<String> command, List<String> args, List<Variable> env) {}
 
-    private void spec(String name, JsonParser json) throws IOException {
-      if (name.equals("containers")) {
-        JsonStream.list(
-            json,
-            container -> {
-              JsonStream.object(container, this::container);
-              return null;
-            });
-      }
-    }
+  private record Variable(String name) {}
 
-    private void container(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "command", "args" -> arguments.addAll(JsonStream.texts(json));
-        case "env" ->
-            hasMetalLbVariable |= JsonStream.textsOf(json, "name").contains("METALLB_DEPLOYMENT");
-        default -> {}
-      }
-    }
+  private record Status(String phase) {}
 
+  private record Pod(Metadata metadata, Spec spec, Status status) {
+    /** The chart lets the user rename the application, so its variable counts too. */
     boolean isMetalLb() {
-      return hasMetalLbVariable
+      return spec.containers.stream()
+              .flatMap(container -> container.env.stream())
+              .anyMatch(variable -> variable.name.equals("METALLB_DEPLOYMENT"))
           || metadata.labels().values().stream().anyMatch(name -> name.contains("metallb"));
     }
 
     /** Whether the Pod may still write. A terminating Pod may; an evicted one never runs again. */
     boolean mayRun() {
-      return !phase.equals("Succeeded") && !phase.equals("Failed");
+      return !status.phase.equals("Succeeded") && !status.phase.equals("Failed");
     }
 
     /** Returns the last value of a flag, in any of Go's four spellings; empty if it has none. */
     String flag(String name) {
+      List<String> arguments =
+          spec.containers.stream()
+              .flatMap(it -> Stream.concat(it.command.stream(), it.args.stream()))
+              .toList();
       String value = "";
       for (int i = 0; i < arguments.size(); i++) {
         String argument = arguments.get(i);

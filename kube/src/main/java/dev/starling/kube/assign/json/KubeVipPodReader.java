@@ -1,16 +1,16 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.ObjectName;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
@@ -22,49 +22,32 @@ public final class KubeVipPodReader implements ObjectReader<ObjectName> {
   /** The texts that Go reads as true. */
   private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "True", "TRUE");
 
-  @Override
-  public @Nullable ApiObject<ObjectName> read(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.withLabel(_ -> false);
-    List<Container> containers = new ArrayList<>();
-    String[] phase = {""};
-    metadata.read(
-        json,
-        (name, value) -> {
-          if (name.equals("containers")) {
-            containers.addAll(JsonStream.list(value, Container::read));
-          }
-        },
-        (name, value) -> {
-          if (name.equals("phase")) {
-            phase[0] = JsonStream.textOrEmpty(value);
-          }
-        });
-    boolean ended = phase[0].equals("Succeeded") || phase[0].equals("Failed");
-    boolean serves = !ended && containers.stream().anyMatch(Container::serves);
-    return metadata.with(serves ? metadata.name() : null, Weight.OBJECT);
-  }
+  private static final Binder<Pod> BINDER = MetadataReader.bare().binder(Pod.class);
 
-  private static final class Container {
-    private final List<String> names = new ArrayList<>();
+  private record Pod(Metadata metadata, Spec spec, Status status) {}
 
-    /** Also true if the settings are in a file or another object, where they cannot be seen. */
-    private boolean services;
+  private record Spec(List<Container> containers) {}
 
-    static Container read(JsonParser json) throws IOException {
-      var container = new Container();
-      JsonStream.object(json, container::field);
-      return container;
+  private record Status(String phase) {}
+
+  private record Container(
+      String name,
+      String image,
+      List<String> command,
+      List<String> args,
+      List<Variable> env,
+      @Nullable List<VariableSource> envFrom) {
+
+    boolean serves() {
+      String program = mayEnableServices() ? "kube-vip" : "kube-vip-cloud-provider";
+      return name.contains(program) || image.contains(program);
     }
 
-    private void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "name", "image" -> names.add(JsonStream.textOrEmpty(json));
-        case "command", "args" ->
-            services |= JsonStream.texts(json).stream().anyMatch(Container::flagEnables);
-        case "env" -> services |= JsonStream.list(json, Container::variableEnables).contains(true);
-        case "envFrom" -> services = true;
-        default -> {}
-      }
+    /** Also true if the settings are in a file or another object, where they cannot be seen. */
+    private boolean mayEnableServices() {
+      return envFrom != null
+          || env.stream().anyMatch(Variable::mayEnableServices)
+          || Stream.concat(command.stream(), args.stream()).anyMatch(Container::flagEnables);
     }
 
     private static boolean flagEnables(String argument) {
@@ -72,17 +55,23 @@ public final class KubeVipPodReader implements ObjectReader<ObjectName> {
           || argument.equals("--services=true")
           || argument.startsWith("--config");
     }
+  }
 
-    private static boolean variableEnables(JsonParser json) throws IOException {
-      Map<String, String> variable = JsonStream.map(json, _ -> true);
-      String name = variable.getOrDefault("name", "");
+  /** The value is null if it comes from another object. */
+  private record Variable(String name, @Nullable String value) {
+    boolean mayEnableServices() {
       return name.equals("config_file")
-          || (name.equals("svc_enable") && TRUE.contains(variable.getOrDefault("value", "true")));
+          || (name.equals("svc_enable") && (value == null || TRUE.contains(value)));
     }
+  }
 
-    boolean serves() {
-      String program = services ? "kube-vip" : "kube-vip-cloud-provider";
-      return names.stream().anyMatch(name -> name.contains(program));
-    }
+  private record VariableSource() {}
+
+  @Override
+  public @Nullable ApiObject<ObjectName> read(JsonParser json) throws IOException {
+    Pod pod = BINDER.read(json);
+    boolean ended = pod.status.phase.equals("Succeeded") || pod.status.phase.equals("Failed");
+    boolean serves = !ended && pod.spec.containers.stream().anyMatch(Container::serves);
+    return pod.metadata.with(serves ? pod.metadata.name() : null, Weight.OBJECT);
   }
 }

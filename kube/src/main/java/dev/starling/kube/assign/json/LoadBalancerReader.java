@@ -9,14 +9,14 @@ import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Interner;
-import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.ReadFault;
 import dev.starling.kube.client.json.Weight;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -42,205 +42,190 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
 
   private static final int EXTERNAL_IP_BYTES = 250;
 
-  private final Interner<String> shared = new Interner<>();
+  private final Binder<Resource> binder =
+      MetadataReader.whole(
+              key -> Annotations.READ.contains(key) || key.equals(PURELB), new Interner<>())
+          .noting(IgnoredKeys::isUnknown, IgnoredKeys.KEYS_MAX)
+          .binder(Resource.class);
+
+  private record Resource(Metadata metadata, Spec spec, Status status) {}
+
+  private record Spec(
+      String type,
+      String loadBalancerClass,
+      String loadBalancerIP,
+      String ipFamilyPolicy,
+      String externalTrafficPolicy,
+      String clusterIP,
+      List<String> clusterIPs,
+      List<String> externalIPs,
+      List<Port> ports,
+      SortedMap<String, String> selector) {
+
+    /** Only Services with the policy {@code Local} need the same selector to share an IP. */
+    SortedMap<String, String> localSelector() {
+      return externalTrafficPolicy.equals("Local") ? selector : Collections.emptySortedMap();
+    }
+
+    List<String> portTexts() {
+      return ports.stream().map(Port::text).toList();
+    }
+
+    List<AddressFamily> families() {
+      return parse(clusterIPs.isEmpty() ? List.of(clusterIP) : clusterIPs).stream()
+          .map(AddressFamily::of)
+          .distinct()
+          .toList();
+    }
+
+    Service.FamilyPolicy familyPolicy() {
+      return switch (ipFamilyPolicy) {
+        case "PreferDualStack" -> Service.FamilyPolicy.PREFER_DUAL_STACK;
+        case "RequireDualStack" -> Service.FamilyPolicy.REQUIRE_DUAL_STACK;
+        default -> Service.FamilyPolicy.SINGLE_STACK;
+      };
+    }
+  }
+
+  private record Port(@Nullable String protocol, int port) {
+    String text() {
+      return (protocol == null ? "TCP" : protocol) + "/" + port;
+    }
+  }
+
+  private record Status(LoadBalancer loadBalancer, List<Condition> conditions) {
+    List<String> ips() {
+      return loadBalancer.ingress.stream().map(Ingress::ip).filter(ip -> !ip.isEmpty()).toList();
+    }
+
+    boolean hasHostName() {
+      return loadBalancer.ingress.stream().anyMatch(it -> !it.hostname.isEmpty());
+    }
+
+    List<String> leftoverConditions() {
+      return conditions.stream()
+          .map(Condition::type)
+          .filter(Leftovers.CONDITIONS::contains)
+          .distinct()
+          .toList();
+    }
+  }
+
+  private record LoadBalancer(List<Ingress> ingress) {}
+
+  private record Ingress(String ip, String hostname) {}
+
+  private record Condition(String type) {}
 
   @Override
   public @Nullable ApiObject<Service> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, draft::spec, draft::status);
-    Metadata metadata = draft.metadata;
+    Resource resource = binder.read(json);
+    Metadata metadata = resource.metadata;
     if (metadata.name().name().isEmpty()) {
       return null;
     }
     var bare = new ApiObject<Service>(metadata.name(), metadata.version(), null);
-    boolean loadBalancer = draft.type.equals("LoadBalancer");
-    if (!loadBalancer && draft.externalIps.isEmpty()) {
+    boolean loadBalancer = resource.spec.type.equals("LoadBalancer");
+    List<ServiceIp> externalIps =
+        parse(resource.spec.externalIPs).stream().distinct().limit(EXTERNAL_IPS_MAX).toList();
+    if (!loadBalancer && externalIps.isEmpty()) {
       return bare;
     }
     // A write on condition of version 0 is unconditional.
     if (ApiObject.placeOf(metadata.version()) <= 0 || metadata.uid().isEmpty()) {
       return bare.without(ReadFault.UNREADABLE);
     }
-    return loadBalancer
-        ? new ApiObject<>(bare.name(), bare.version(), draft.service(), draft.bytes(), null)
-        : new ApiObject<>(bare.name(), bare.version(), draft.otherType(), draft.leastBytes(), null);
+    Service kept = loadBalancer ? service(resource, externalIps) : otherType(metadata, externalIps);
+    long bytes =
+        EXTRA_BYTES
+            + (long) EXTERNAL_IP_BYTES * externalIps.size()
+            + (loadBalancer ? bytes(resource) : 0);
+    return new ApiObject<>(bare.name(), bare.version(), kept, bytes, null);
   }
 
-  private final class Draft {
-    private final Metadata metadata = Metadata.whole(this::wantsValue, shared);
-    private final List<String> unknown = new ArrayList<>();
-    private String type = "";
-    private String loadBalancerClass = "";
-    private String loadBalancerIp = "";
-    private String familyPolicy = "";
-    private boolean local;
-    private String clusterIp = "";
-    private List<String> clusterIps = List.of();
-    private List<ServiceIp> externalIps = List.of();
-    private List<String> ports = List.of();
-    private SortedMap<String, String> selector = Collections.emptySortedMap();
-    private List<SortedMap<String, String>> ingress = List.of();
-    private List<String> conditions = List.of();
+  private static Service service(Resource resource, List<ServiceIp> externalIps) {
+    Metadata metadata = resource.metadata;
+    Spec spec = resource.spec;
+    Map<String, String> annotations = new HashMap<>(metadata.annotations());
+    annotations.remove(PURELB);
+    metadata.notedAnnotations().forEach(name -> annotations.put(name, ""));
+    List<ServiceIp> ips = parse(resource.status.ips());
+    return new Service(
+        new ServiceKey(metadata.name().namespace(), metadata.name().name()),
+        metadata.uid(),
+        ApiObject.placeOf(metadata.version()),
+        metadata.created(),
+        metadata.labels(),
+        Map.copyOf(annotations),
+        new Service.Spec(
+            spec.loadBalancerClass,
+            spec.loadBalancerIP,
+            spec.families(),
+            spec.familyPolicy(),
+            Set.copyOf(spec.portTexts()),
+            Map.copyOf(spec.localSelector()),
+            true,
+            externalIps),
+        ips,
+        foreignMark(resource, ips),
+        new Leftovers(resource.status.leftoverConditions(), metadata.awaitedFinalizers()));
+  }
 
-    private boolean wantsValue(String annotation) {
-      if (unknown.size() < IgnoredKeys.KEYS_MAX && IgnoredKeys.isUnknown(annotation)) {
-        unknown.add(annotation);
-      }
-      return Annotations.READ.contains(annotation) || annotation.equals(PURELB);
+  private static Service otherType(Metadata metadata, List<ServiceIp> externalIps) {
+    var spec =
+        new Service.Spec(
+            "",
+            "",
+            List.of(),
+            Service.FamilyPolicy.SINGLE_STACK,
+            Set.of(),
+            Map.of(),
+            false,
+            externalIps);
+    return new Service(
+        new ServiceKey(metadata.name().namespace(), metadata.name().name()),
+        metadata.uid(),
+        ApiObject.placeOf(metadata.version()),
+        metadata.created(),
+        Collections.emptySortedMap(),
+        Map.of(),
+        spec,
+        List.of(),
+        null,
+        Leftovers.NONE);
+  }
+
+  private static List<ServiceIp> parse(List<String> texts) {
+    return texts.stream().map(ServiceIp::parse).filter(Objects::nonNull).toList();
+  }
+
+  /** Returns why the allocator must leave the Service alone, or null. */
+  private static @Nullable ForeignMark foreignMark(Resource resource, List<ServiceIp> ips) {
+    if (resource.metadata.annotations().containsKey(PURELB)) {
+      return ForeignMark.ofMetadata("the annotation " + PURELB);
     }
-
-    private void spec(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "type" -> type = JsonStream.textOrEmpty(json);
-        case "loadBalancerClass" -> loadBalancerClass = JsonStream.textOrEmpty(json);
-        case "loadBalancerIP" -> loadBalancerIp = JsonStream.textOrEmpty(json);
-        case "ipFamilyPolicy" -> familyPolicy = JsonStream.textOrEmpty(json);
-        case "externalTrafficPolicy" -> local = JsonStream.textOrEmpty(json).equals("Local");
-        case "clusterIP" -> clusterIp = JsonStream.textOrEmpty(json);
-        case "clusterIPs" -> clusterIps = JsonStream.texts(json);
-        case "externalIPs" ->
-            externalIps =
-                parse(JsonStream.texts(json)).stream().distinct().limit(EXTERNAL_IPS_MAX).toList();
-        case "ports" -> ports = JsonStream.list(json, Draft::port);
-        case "selector" -> selector = JsonStream.map(json, _ -> true);
-        default -> {}
-      }
+    if (resource.status.hasHostName()) {
+      return ForeignMark.ofStatus("a host name in its status");
     }
-
-    private static String port(JsonParser json) throws IOException {
-      String[] protocol = {"TCP"};
-      int[] number = {0};
-      JsonStream.object(
-          json,
-          (name, value) -> {
-            switch (name) {
-              case "protocol" -> protocol[0] = JsonStream.textOrEmpty(value);
-              case "port" -> number[0] = JsonStream.number(value, 0);
-              default -> {}
-            }
-          });
-      return protocol[0] + "/" + number[0];
+    if (ips.size() < resource.status.ips().size()) {
+      return ForeignMark.ofStatus("a malformed IP in its status");
     }
+    // Leaving such a Service out would hide its IPs, and stop assigning for the whole cluster.
+    return resource.metadata.hasTooManyLabels()
+        ? ForeignMark.ofMetadata(
+            "more than " + ApiObject.LABELS_MAX + " labels, which Starling does not read")
+        : null;
+  }
 
-    private void status(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "loadBalancer" -> JsonStream.object(json, this::loadBalancer);
-        case "conditions" -> conditions = JsonStream.textsOf(json, "type");
-        default -> {}
-      }
-    }
-
-    private void loadBalancer(String name, JsonParser json) throws IOException {
-      if (name.equals("ingress")) {
-        ingress =
-            JsonStream.list(json, each -> JsonStream.map(each, Set.of("ip", "hostname")::contains));
-      }
-    }
-
-    private List<String> ingress(String field) {
-      return ingress.stream()
-          .map(entry -> entry.getOrDefault(field, ""))
-          .filter(text -> !text.isEmpty())
-          .toList();
-    }
-
-    Service service() {
-      Map<String, String> annotations = new HashMap<>(metadata.annotations());
-      annotations.remove(PURELB);
-      unknown.forEach(name -> annotations.put(name, ""));
-      List<ServiceIp> ips = parse(ingress("ip"));
-      var spec =
-          new Service.Spec(
-              loadBalancerClass,
-              loadBalancerIp,
-              parse(clusterIps.isEmpty() ? List.of(clusterIp) : clusterIps).stream()
-                  .map(AddressFamily::of)
-                  .distinct()
-                  .toList(),
-              switch (familyPolicy) {
-                case "PreferDualStack" -> Service.FamilyPolicy.PREFER_DUAL_STACK;
-                case "RequireDualStack" -> Service.FamilyPolicy.REQUIRE_DUAL_STACK;
-                default -> Service.FamilyPolicy.SINGLE_STACK;
-              },
-              Set.copyOf(ports),
-              local ? Map.copyOf(selector) : Map.of(),
-              true,
-              externalIps);
-      return new Service(
-          new ServiceKey(metadata.name().namespace(), metadata.name().name()),
-          metadata.uid(),
-          ApiObject.placeOf(metadata.version()),
-          metadata.created(),
-          metadata.labels(),
-          Map.copyOf(annotations),
-          spec,
-          ips,
-          foreignMark(ips),
-          new Leftovers(
-              conditions.stream().filter(Leftovers.CONDITIONS::contains).distinct().toList(),
-              metadata.awaitedFinalizers()));
-    }
-
-    Service otherType() {
-      var spec =
-          new Service.Spec(
-              "",
-              "",
-              List.of(),
-              Service.FamilyPolicy.SINGLE_STACK,
-              Set.of(),
-              Map.of(),
-              false,
-              externalIps);
-      return new Service(
-          new ServiceKey(metadata.name().namespace(), metadata.name().name()),
-          metadata.uid(),
-          ApiObject.placeOf(metadata.version()),
-          metadata.created(),
-          Collections.emptySortedMap(),
-          Map.of(),
-          spec,
-          List.of(),
-          null,
-          Leftovers.NONE);
-    }
-
-    long leastBytes() {
-      return EXTRA_BYTES + (long) EXTERNAL_IP_BYTES * externalIps.size();
-    }
-
-    private static List<ServiceIp> parse(List<String> texts) {
-      return texts.stream().map(ServiceIp::parse).filter(Objects::nonNull).toList();
-    }
-
-    private @Nullable ForeignMark foreignMark(List<ServiceIp> ips) {
-
-      if (metadata.annotations().containsKey(PURELB)) {
-        return ForeignMark.ofMetadata("the annotation " + PURELB);
-      }
-
-      if (!ingress("hostname").isEmpty()) {
-        return ForeignMark.ofStatus("a host name in its status");
-      }
-      if (ips.size() < ingress("ip").size()) {
-        return ForeignMark.ofStatus("a malformed IP in its status");
-      }
-      // Leaving such a Service out would hide its IPs, and stop assigning for the whole cluster.
-      return metadata.hasTooManyLabels()
-          ? ForeignMark.ofMetadata(
-              "more than " + ApiObject.LABELS_MAX + " labels, which Starling does not read")
-          : null;
-    }
-
-    long bytes() {
-      return metadata.bytes()
-          + leastBytes()
-          + Weight.of(List.of(loadBalancerClass, loadBalancerIp))
-          + Weight.of(ports)
-          + Weight.of(unknown)
-          + Weight.of(metadata.awaitedFinalizers())
-          + Weight.of(ingress("ip"))
-          + (local ? Weight.of(selector) : 0);
-    }
+  private static long bytes(Resource resource) {
+    Metadata metadata = resource.metadata;
+    Spec spec = resource.spec;
+    return metadata.bytes()
+        + Weight.of(List.of(spec.loadBalancerClass, spec.loadBalancerIP))
+        + Weight.of(spec.portTexts())
+        + Weight.of(metadata.notedAnnotations())
+        + Weight.of(metadata.awaitedFinalizers())
+        + Weight.of(resource.status.ips())
+        + Weight.of(spec.localSelector());
   }
 }

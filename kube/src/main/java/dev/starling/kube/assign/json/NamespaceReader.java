@@ -3,6 +3,7 @@ package dev.starling.kube.assign.json;
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.Interner;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import java.io.IOException;
 import java.util.SortedMap;
@@ -11,12 +12,11 @@ import tools.jackson.core.JsonParser;
 
 /** Reads the labels of namespaces. For one thread. */
 public final class NamespaceReader implements ObjectReader<SortedMap<String, String>> {
-  private final Interner<String> shared = new Interner<>();
+  private final MetadataReader reader = MetadataReader.whole(_ -> false, new Interner<>());
 
   @Override
   public @Nullable ApiObject<SortedMap<String, String>> read(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.whole(_ -> false, shared);
-    metadata.read(json);
+    Metadata metadata = reader.readObject(json);
     return metadata.with(metadata.labels(), metadata.bytes());
   }
 }

@@ -22,6 +22,12 @@ public record ApiStatus(int code, String text, int retryAfterSeconds) {
   /** The requested resource version has expired, so the client must relist. */
   public static final int GONE = 410;
 
+  private static final Binder<Status> BINDER = Binder.of(Status.class);
+
+  private record Status(int code, String message, Details details) {}
+
+  private record Details(int retryAfterSeconds) {}
+
   /** Cuts the text to one line. */
   public ApiStatus {
     text = oneLine(text);
@@ -45,29 +51,8 @@ public record ApiStatus(int code, String text, int retryAfterSeconds) {
   }
 
   static ApiStatus read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    JsonStream.object(json, draft::field);
-    return new ApiStatus(draft.code, draft.text, draft.retryAfterSeconds);
-  }
-
-  private static final class Draft {
-    private int code;
-    private String text = "";
-    private int retryAfterSeconds;
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "code" -> code = JsonStream.number(json, 0);
-        case "message" -> text = JsonStream.textOrEmpty(json);
-        case "details" -> JsonStream.object(json, this::detail);
-        default -> {}
-      }
-    }
-
-    private void detail(String name, JsonParser json) throws IOException {
-      if (name.equals("retryAfterSeconds")) {
-        retryAfterSeconds = Math.max(0, JsonStream.number(json, 0));
-      }
-    }
+    Status status = BINDER.read(json);
+    return new ApiStatus(
+        status.code, status.message, Math.max(0, status.details.retryAfterSeconds));
   }
 }

@@ -5,6 +5,8 @@ import tools.jackson.core.JsonParser;
 
 /** Reads an event, whose type comes before its object. */
 final class EventReader<T> {
+  private static final MetadataReader METADATA = MetadataReader.bare();
+
   private final ObjectReader<T> reader;
   private String type = "";
   private WatchEvent<T> event = new WatchEvent.Unknown<>();
@@ -35,16 +37,10 @@ final class EventReader<T> {
         ApiObject<T> object = reader.read(json);
         yield object == null ? new WatchEvent.Unknown<>() : new WatchEvent.Deleted<>(object);
       }
-      case "BOOKMARK" -> new WatchEvent.Bookmark<>(version(json));
+      case "BOOKMARK" -> new WatchEvent.Bookmark<>(METADATA.readObject(json).version());
       case "ERROR" -> new WatchEvent.Failed<>(ApiStatus.read(json));
       case "" -> throw new IOException("a watch event does not begin with its type");
       default -> new WatchEvent.Unknown<>();
     };
-  }
-
-  private static String version(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.bare();
-    metadata.read(json);
-    return metadata.version();
   }
 }

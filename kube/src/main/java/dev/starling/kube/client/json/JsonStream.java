@@ -85,20 +85,6 @@ public final class JsonStream {
     }
   }
 
-  /** Descends into the object in the field {@code wanted}, and ignores the other fields. */
-  public static Field in(String wanted, Field field) {
-    return (name, json) -> {
-      if (name.equals(wanted)) {
-        object(json, field);
-      }
-    };
-  }
-
-  /** The texts in the field {@code wanted} of the objects in a list. */
-  public static List<String> textsOf(JsonParser json, String wanted) throws IOException {
-    return list(json, element -> map(element, wanted::equals).get(wanted));
-  }
-
   /** Reads an array, without the elements for which {@code element} returns null. */
   public static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
     if (json.currentToken() != JsonToken.START_ARRAY) {
@@ -117,10 +103,6 @@ public final class JsonStream {
       }
     }
     return list;
-  }
-
-  public static List<String> texts(JsonParser json) throws IOException {
-    return list(json, JsonStream::text);
   }
 
   /** Reads the string fields of an object whose names match {@code wanted}. */
@@ -153,15 +135,5 @@ public final class JsonStream {
       case VALUE_FALSE -> false;
       case null, default -> null;
     };
-  }
-
-  /** Reads an int; {@code otherwise} for another type or a long, and 0 for a larger integer. */
-  public static int number(JsonParser json, int otherwise) throws IOException {
-    if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
-      return otherwise;
-    }
-    long value =
-        json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? 0 : json.getLongValue();
-    return value == (int) value ? (int) value : otherwise;
   }
 }

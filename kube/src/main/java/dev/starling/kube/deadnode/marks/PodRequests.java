@@ -10,6 +10,7 @@ import dev.starling.kube.client.KubeResource;
 import dev.starling.kube.client.KubeTimes;
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.ApiStatus;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.JsonBody;
 import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.deadnode.marks.json.BackendServiceReader;
@@ -61,6 +62,10 @@ public final class PodRequests {
 
   private final ApiRequests api;
   private final String speaker;
+
+  private record AccessReview(Status status) {}
+
+  private record Status(boolean allowed) {}
 
   /** {@code speaker} is this speaker's node. */
   public PodRequests(ApiConnection connection, String speaker) {
@@ -186,20 +191,12 @@ public final class PodRequests {
   private boolean mayMark(String namespace) throws IOException {
     String path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
     var request = new ApiRequest("POST", path, JSON, MarkBodies.review(namespace));
-    boolean[] allowed = {false};
-    JsonStream.Field status =
-        (name, value) -> {
-          if (name.equals("allowed")) {
-            allowed[0] = Boolean.TRUE.equals(JsonStream.truth(value));
-          }
-        };
     try (InputStream in = api.open(request, LIST_MILLIS);
         JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), in)) {
       json.nextToken();
-      JsonStream.object(json, JsonStream.in("status", status));
+      return Binder.of(AccessReview.class).read(json).status.allowed;
     } catch (JacksonException e) {
       throw JsonFaults.checked(e);
     }
-    return allowed[0];
   }
 }

@@ -2,8 +2,9 @@ package dev.starling.kube.watch.readers;
 
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.L2Advertisement;
@@ -19,14 +20,45 @@ import tools.jackson.core.JsonParser;
  * as an invalid one, because a missing selector would match everything.
  */
 public final class AdvertisementReader implements ObjectReader<L2Advertisement> {
+  private static final LabelSelector EVERYTHING =
+      new LabelSelector(Collections.emptySortedMap(), List.of());
+  private static final Binder<Advertisement> BINDER =
+      MetadataReader.bare()
+          .binder(Advertisement.class)
+          .with(LabelSelector.class, SelectorReader::read);
+
+  private record Advertisement(Metadata metadata, Spec spec) {}
+
+  private record Spec(
+      List<String> ipAddressPools,
+      List<LabelSelector> ipAddressPoolSelectors,
+      List<LabelSelector> nodeSelectors,
+      List<LabelSelector> serviceSelectors,
+      List<String> interfaces,
+      List<PreferredNodes> preferredNodeSelectors) {}
+
+  private record PreferredNodes(int weight, @Nullable LabelSelector preference) {
+    Preference kept() {
+      return new Preference(weight, preference == null ? EVERYTHING : preference);
+    }
+  }
+
   public AdvertisementReader() {}
 
   @Override
   public @Nullable ApiObject<L2Advertisement> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, JsonStream.in("spec", draft::spec));
-    L2Advertisement kept = draft.kept();
-    return draft.metadata.with(kept, bytes(kept));
+    Advertisement object = BINDER.read(json);
+    Spec spec = object.spec;
+    var kept =
+        new L2Advertisement(
+            object.metadata.name().name(),
+            spec.ipAddressPools,
+            spec.ipAddressPoolSelectors,
+            spec.nodeSelectors,
+            spec.serviceSelectors,
+            spec.interfaces,
+            spec.preferredNodeSelectors.stream().map(PreferredNodes::kept).toList());
+    return object.metadata.with(kept, bytes(kept));
   }
 
   private static long bytes(L2Advertisement ad) {
@@ -38,54 +70,5 @@ public final class AdvertisementReader implements ObjectReader<L2Advertisement> 
         + Weight.ofSelectors(ad.nodeSelectors())
         + Weight.ofSelectors(ad.serviceSelectors())
         + ad.preferences().stream().mapToLong(each -> Weight.of(each.selector())).sum();
-  }
-
-  private static final class Draft {
-    private final Metadata metadata = Metadata.bare();
-    private List<String> pools = List.of();
-    private List<LabelSelector> poolSelectors = List.of();
-    private List<LabelSelector> nodeSelectors = List.of();
-    private List<LabelSelector> serviceSelectors = List.of();
-    private List<String> interfaces = List.of();
-    private List<Preference> preferences = List.of();
-
-    private void spec(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "ipAddressPools" -> pools = JsonStream.texts(json);
-        case "ipAddressPoolSelectors" ->
-            poolSelectors = JsonStream.list(json, SelectorReader::read);
-        case "nodeSelectors" -> nodeSelectors = JsonStream.list(json, SelectorReader::read);
-        case "serviceSelectors" -> serviceSelectors = JsonStream.list(json, SelectorReader::read);
-        case "interfaces" -> interfaces = JsonStream.texts(json);
-        case "preferredNodeSelectors" -> preferences = JsonStream.list(json, Draft::preference);
-        default -> {}
-      }
-    }
-
-    private static Preference preference(JsonParser json) throws IOException {
-      int[] weight = {0};
-      LabelSelector[] selector = {new LabelSelector(Collections.emptySortedMap(), List.of())};
-      JsonStream.object(
-          json,
-          (name, value) -> {
-            switch (name) {
-              case "weight" -> weight[0] = JsonStream.number(value, 0);
-              case "preference" -> selector[0] = SelectorReader.read(value);
-              default -> {}
-            }
-          });
-      return new Preference(weight[0], selector[0]);
-    }
-
-    private L2Advertisement kept() {
-      return new L2Advertisement(
-          metadata.name().name(),
-          pools,
-          poolSelectors,
-          nodeSelectors,
-          serviceSelectors,
-          interfaces,
-          preferences);
-    }
   }
 }

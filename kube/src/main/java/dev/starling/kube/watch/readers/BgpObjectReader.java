@@ -2,8 +2,10 @@ package dev.starling.kube.watch.readers;
 
 import dev.starling.core.json.JsonReader;
 import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.bgp.BgpObject;
@@ -24,33 +26,33 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
 
   private static final JsonReader READER =
       new JsonReader(DEPTH_MAX, JsonParser::currentName, BgpObjectReader::leaf);
+  private static final Binder<Resource> BINDER =
+      MetadataReader.bare().binder(Resource.class).with(Spec.class, BgpObjectReader::spec);
+
+  private record Resource(Metadata metadata, Spec spec) {}
+
+  private record Spec(SortedMap<String, Object> fields) {}
+
+  private record Secret(Metadata metadata, @Nullable String type, SortedMap<String, String> data) {}
 
   /** Returns a reader of Secrets that keeps the shared password and that of {@code node}. */
   public static ObjectReader<BgpObject> ofSecrets(String node) {
+    Binder<Secret> binder =
+        MetadataReader.bare()
+            .binder(Secret.class)
+            .withKeys(key -> key.equals(BgpObject.PASSWORD) || key.equals(node));
     return json -> {
-      Metadata metadata = Metadata.bare();
+      Secret secret = binder.read(json);
       SortedMap<String, Object> spec = new TreeMap<>();
-      metadata.read(
-          json,
-          (name, value) -> {
-            switch (name) {
-              case "type" -> spec.put(BgpObject.SECRET_TYPE, JsonStream.textOrEmpty(value));
-              case "data" -> passwords(value, node, spec);
-              default -> {}
-            }
-          });
-      return object(metadata, spec);
+      if (secret.type != null) {
+        spec.put(BgpObject.SECRET_TYPE, secret.type);
+      }
+      secret.data.forEach(
+          (key, base64) ->
+              spec.put(
+                  key.equals(BgpObject.PASSWORD) ? key : BgpObject.NODE_PASSWORD, decoded(base64)));
+      return object(secret.metadata, spec);
     };
-  }
-
-  private static void passwords(JsonParser json, String node, SortedMap<String, Object> spec)
-      throws IOException {
-    JsonStream.map(json, key -> key.equals(BgpObject.PASSWORD) || key.equals(node))
-        .forEach(
-            (key, base64) ->
-                spec.put(
-                    key.equals(BgpObject.PASSWORD) ? key : BgpObject.NODE_PASSWORD,
-                    decoded(base64)));
   }
 
   private static Object decoded(String base64) {
@@ -64,19 +66,21 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
 
   @Override
   public @Nullable ApiObject<BgpObject> read(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.bare();
-    SortedMap<String, Object> spec = new TreeMap<>();
-    metadata.read(
+    Resource resource = BINDER.read(json);
+    return object(resource.metadata, resource.spec.fields);
+  }
+
+  private static Spec spec(JsonParser json) throws IOException {
+    SortedMap<String, Object> fields = new TreeMap<>();
+    JsonStream.object(
         json,
-        JsonStream.in(
-            "spec",
-            (name, field) -> {
-              Object value = READER.read(field);
-              if (value != null) {
-                spec.put(name, value);
-              }
-            }));
-    return object(metadata, spec);
+        (name, field) -> {
+          Object value = READER.read(field);
+          if (value != null) {
+            fields.put(name, value);
+          }
+        });
+    return new Spec(fields);
   }
 
   private static @Nullable ApiObject<BgpObject> object(

@@ -2,14 +2,17 @@ package dev.starling.kube.watch.readers;
 
 import dev.starling.ipam.syntax.Limits;
 import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Interner;
-import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.KubeNode;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -20,78 +23,51 @@ import tools.jackson.core.JsonParser;
 
 /** Reads Nodes. It drops the heartbeat times, so that a heartbeat causes no new snapshot. */
 public final class NodeReader implements ObjectReader<KubeNode> {
-  private final Predicate<String> annotationWanted;
-  private final Interner<String> shared = new Interner<>();
+  private static final Set<String> CONDITIONS = Set.of("Ready", "NetworkUnavailable");
+  private static final Set<String> IP_TYPES = Set.of(KubeNode.INTERNAL_IP, KubeNode.EXTERNAL_IP);
+
+  private final Binder<Node> binder;
+
+  private record Node(Metadata metadata, Spec spec, Status status) {}
+
+  private record Spec(boolean unschedulable, List<Taint> taints) {}
+
+  private record Taint(@Nullable String key) {}
+
+  private record Status(List<Condition> conditions, List<Address> addresses) {}
+
+  private record Condition(String type, String status) {}
+
+  private record Address(String type, String address) {}
 
   /** A reader that keeps the annotations whose name is wanted. */
   public NodeReader(Predicate<String> annotationWanted) {
-    this.annotationWanted = annotationWanted;
+    binder = MetadataReader.whole(annotationWanted, new Interner<>()).binder(Node.class);
   }
 
   @Override
   public @Nullable ApiObject<KubeNode> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, draft::spec, draft::status);
-    return draft.metadata.with(
-        draft.kept(),
-        draft.metadata.bytes() + Weight.of(draft.taints) + Weight.of(draft.conditions));
-  }
-
-  private final class Draft {
-    private final Metadata metadata = Metadata.whole(annotationWanted, shared);
-    private final SortedMap<String, String> conditions = new TreeMap<>();
-    private final SortedSet<String> taints = new TreeSet<>();
-    private boolean unschedulable;
-    private List<KubeNode.Address> addresses = List.of();
-
-    private void spec(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "unschedulable" -> unschedulable = Boolean.TRUE.equals(JsonStream.truth(json));
-        case "taints" -> taints.addAll(JsonStream.textsOf(json, "key"));
-        default -> {}
-      }
-    }
-
-    private void status(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "conditions" -> JsonStream.list(json, this::condition);
-        case "addresses" ->
-            addresses =
-                JsonStream.list(json, Draft::address).stream()
-                    .limit(Limits.ADDRESSES_OF_NODE)
-                    .toList();
-        default -> {}
-      }
-    }
-
-    private @Nullable String condition(JsonParser json) throws IOException {
-      SortedMap<String, String> texts =
-          JsonStream.map(json, field -> field.equals("type") || field.equals("status"));
-      String type = texts.getOrDefault("type", "");
-      if (type.equals("Ready") || type.equals("NetworkUnavailable")) {
-        conditions.put(type, texts.getOrDefault("status", ""));
-      }
-      return null;
-    }
-
-    private static KubeNode.@Nullable Address address(JsonParser json) throws IOException {
-      SortedMap<String, String> texts =
-          JsonStream.map(json, field -> field.equals("type") || field.equals("address"));
-      String type = texts.getOrDefault("type", "");
-      String text = texts.getOrDefault("address", "");
-      boolean isIp = type.equals(KubeNode.INTERNAL_IP) || type.equals(KubeNode.EXTERNAL_IP);
-      return isIp ? new KubeNode.Address(type, text) : null;
-    }
-
-    private KubeNode kept() {
-      return new KubeNode(
-          metadata.name().name(),
-          metadata.labels(),
-          metadata.annotations(),
-          conditions,
-          taints,
-          unschedulable,
-          addresses);
-    }
+    Node node = binder.read(json);
+    Metadata metadata = node.metadata;
+    SortedSet<String> taints = new TreeSet<>();
+    node.spec.taints.stream().map(Taint::key).filter(Objects::nonNull).forEach(taints::add);
+    SortedMap<String, String> conditions = new TreeMap<>();
+    node.status.conditions.stream()
+        .filter(it -> CONDITIONS.contains(it.type))
+        .forEach(it -> conditions.put(it.type, it.status));
+    var kept =
+        new KubeNode(
+            metadata.name().name(),
+            metadata.labels(),
+            metadata.annotations(),
+            conditions,
+            taints,
+            node.spec.unschedulable,
+            node.status.addresses.stream()
+                .filter(it -> IP_TYPES.contains(it.type))
+                .limit(Limits.ADDRESSES_OF_NODE)
+                .map(it -> new KubeNode.Address(it.type, it.address))
+                .toList());
+    return metadata.with(kept, metadata.bytes() + Weight.of(taints) + Weight.of(conditions));
   }
 }

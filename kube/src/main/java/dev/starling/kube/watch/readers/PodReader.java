@@ -2,50 +2,43 @@ package dev.starling.kube.watch.readers;
 
 import dev.starling.ipam.syntax.Limits;
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.model.SpeakerPod;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /** Reads the node, the host IPs and the phase of the speakers' Pods. */
 public final class PodReader implements ObjectReader<SpeakerPod> {
+  private static final Binder<Pod> BINDER = MetadataReader.bare().binder(Pod.class);
+
+  private record Pod(Metadata metadata, Spec spec, Status status) {}
+
+  private record Spec(@Nullable String nodeName) {}
+
+  private record Status(@Nullable String hostIP, List<HostIp> hostIPs, String phase) {}
+
+  private record HostIp(@Nullable String ip) {}
+
   public PodReader() {}
 
   @Override
   public @Nullable ApiObject<SpeakerPod> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, draft::spec, draft::status);
-    return draft.metadata.with(
-        new SpeakerPod(
-            draft.metadata.name().name(), draft.node, draft.hostIp, draft.hostIps, draft.phase));
-  }
-
-  private static final class Draft {
-    private final Metadata metadata = Metadata.bare();
-    private @Nullable String node;
-    private @Nullable String hostIp;
-    private List<String> hostIps = List.of();
-    private String phase = "";
-
-    private void spec(String name, JsonParser json) throws IOException {
-      if (name.equals("nodeName")) {
-        node = JsonStream.text(json);
-      }
-    }
-
-    private void status(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "hostIP" -> hostIp = JsonStream.text(json);
-        case "hostIPs" ->
-            hostIps =
-                JsonStream.textsOf(json, "ip").stream().limit(Limits.ADDRESSES_OF_NODE).toList();
-        case "phase" -> phase = JsonStream.textOrEmpty(json);
-        default -> {}
-      }
-    }
+    Pod pod = BINDER.read(json);
+    Status status = pod.status;
+    List<String> hostIps =
+        status.hostIPs.stream()
+            .map(HostIp::ip)
+            .filter(Objects::nonNull)
+            .limit(Limits.ADDRESSES_OF_NODE)
+            .toList();
+    String name = pod.metadata.name().name();
+    return pod.metadata.with(
+        new SpeakerPod(name, pod.spec.nodeName, status.hostIP, hostIps, status.phase));
   }
 }

@@ -1,17 +1,18 @@
 package dev.starling.kube.watch.readers;
 
 import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Interner;
 import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.AddressPool;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -22,79 +23,86 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Reads MetalLB's IPAddressPools (metallb.io/v1beta1). */
 public final class PoolReader implements ObjectReader<AddressPool> {
-  /**
-   * The key of the UID and the whole spec, as JSON, among the annotations. Cache files store it
-   * there. No object of the API can have a key with a space.
-   */
-  public static final String SPEC = "pool spec";
-
   private static final JsonFactory FACTORY = JsonStream.factory();
 
-  private final boolean keepsSpec;
-  private final Predicate<String> annotationWanted;
-  private final Interner<String> shared = new Interner<>();
+  private final Binder<Pool> binder;
+
+  private record Pool(Metadata metadata, Spec spec) {}
+
+  private record Spec(List<String> addresses) {}
+
+  private record CopiedPool(Metadata metadata, @Nullable CopiedSpec spec) {}
+
+  private record CopiedSpec(List<String> addresses, String json) {}
 
   /** A reader that keeps the annotations whose name is wanted. */
   public PoolReader(Predicate<String> annotationWanted) {
-    this(annotationWanted, false);
-  }
-
-  /** A reader that may also keep {@link #SPEC}. */
-  public PoolReader(Predicate<String> annotationWanted, boolean keepsSpec) {
-    this.keepsSpec = keepsSpec;
-    this.annotationWanted = annotationWanted;
+    binder = MetadataReader.whole(annotationWanted, new Interner<>()).binder(Pool.class);
   }
 
   @Override
   public @Nullable ApiObject<AddressPool> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    if (keepsSpec) {
-      return draft.readWithSpec(json);
-    }
-    draft.metadata.read(json, JsonStream.in("spec", draft::spec));
-    Metadata metadata = draft.metadata;
-    return metadata.with(
-        new AddressPool(
-            metadata.name().name(), metadata.labels(), metadata.annotations(), draft.addresses),
-        metadata.bytes() + Weight.of(draft.addresses));
+    Pool pool = binder.read(json);
+    return kept(pool.metadata, pool.spec.addresses, null);
   }
 
-  private final class Draft {
-    private final Metadata metadata = Metadata.whole(annotationWanted, shared);
-    private List<String> addresses = List.of();
+  /** Returns a reader that also keeps {@link AddressPool#definition}. */
+  public static ObjectReader<AddressPool> withDefinition(Predicate<String> annotationWanted) {
+    Binder<CopiedPool> binder =
+        MetadataReader.whole(annotationWanted, new Interner<>())
+            .binder(CopiedPool.class)
+            .with(CopiedSpec.class, PoolReader::copy);
+    return json -> {
+      CopiedPool pool = binder.read(json);
+      CopiedSpec spec = pool.spec == null ? new CopiedSpec(List.of(), "{}") : pool.spec;
+      return kept(pool.metadata, spec.addresses, definition(pool.metadata, spec));
+    };
+  }
 
-    private @Nullable ApiObject<AddressPool> readWithSpec(JsonParser json) throws IOException {
-      var text = new StringWriter();
-      try (JsonGenerator copy = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-        copy.writeStartObject();
-        copy.writeObjectPropertyStart("spec");
-        metadata.read(json, JsonStream.in("spec", (name, value) -> copyField(name, value, copy)));
-        copy.writeEndObject();
-        copy.writeObjectPropertyStart("metadata");
-        copy.writeStringProperty("name", metadata.name().name());
-        copy.writeStringProperty("uid", metadata.uid());
-      }
-      SortedMap<String, String> annotations = new TreeMap<>(metadata.annotations());
-      annotations.put(SPEC, text.toString());
-      return metadata.with(
-          new AddressPool(metadata.name().name(), metadata.labels(), annotations, addresses),
-          metadata.bytes() + Weight.of(addresses) + Weight.of(text.toString()));
-    }
+  private static @Nullable ApiObject<AddressPool> kept(
+      Metadata metadata, List<String> addresses, @Nullable String definition) {
+    return metadata.with(
+        new AddressPool(
+            metadata.name().name(),
+            metadata.labels(),
+            metadata.annotations(),
+            addresses,
+            definition),
+        metadata.bytes() + Weight.of(addresses) + (definition == null ? 0 : Weight.of(definition)));
+  }
 
-    private void copyField(String name, JsonParser json, JsonGenerator copy) throws IOException {
-      copy.writeName(name);
-      if (name.equals("addresses") && json.hasToken(JsonToken.START_ARRAY)) {
-        addresses = JsonStream.list(json, JsonStream::textOrEmpty);
-        copy.writeArray(addresses.toArray(String[]::new), 0, addresses.size());
-      } else {
-        copy.copyCurrentStructure(json);
-      }
+  /** An address of the wrong type becomes an empty one, for which the pool is refused. */
+  private static CopiedSpec copy(JsonParser json) throws IOException {
+    List<String> addresses = new ArrayList<>();
+    var text = new StringWriter();
+    try (JsonGenerator copy = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      copy.writeStartObject();
+      JsonStream.object(
+          json,
+          (name, value) -> {
+            copy.writeName(name);
+            if (name.equals("addresses") && value.hasToken(JsonToken.START_ARRAY)) {
+              addresses.addAll(JsonStream.list(value, JsonStream::textOrEmpty));
+              copy.writeArray(addresses.toArray(String[]::new), 0, addresses.size());
+            } else {
+              copy.copyCurrentStructure(value);
+            }
+          });
     }
+    return new CopiedSpec(addresses, text.toString());
+  }
 
-    private void spec(String name, JsonParser json) throws IOException {
-      if (name.equals("addresses")) {
-        addresses = JsonStream.texts(json);
-      }
+  /** Speakers of different releases compare this text, so its form must not change. */
+  private static String definition(Metadata metadata, CopiedSpec spec) {
+    var text = new StringWriter();
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      json.writeStartObject();
+      json.writeName("spec");
+      json.writeRawValue(spec.json);
+      json.writeObjectPropertyStart("metadata");
+      json.writeStringProperty("name", metadata.name().name());
+      json.writeStringProperty("uid", metadata.uid());
     }
+    return text.toString();
   }
 }

@@ -1,8 +1,9 @@
 package dev.starling.kube.watch.readers;
 
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,16 +11,19 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /** Reads one entry of a Secret. */
 public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
   private final String key;
+  private final Binder<Secret> binder;
+
+  private record Secret(Metadata metadata, SortedMap<String, String> data) {}
 
   public SecretReader(String key) {
     this.key = key;
+    binder = MetadataReader.bare().binder(Secret.class).withKeys(key::equals);
   }
 
   /** The value of the entry. {@code toString} never reveals it. */
@@ -37,16 +41,8 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
 
   @Override
   public @Nullable ApiObject<KeyValue> read(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.bare();
-    SortedMap<String, String> data = new TreeMap<>();
-    metadata.read(
-        json,
-        (name, value) -> {
-          if (name.equals("data")) {
-            data.putAll(JsonStream.map(value, key::equals));
-          }
-        });
-    return metadata.with(decode(data.get(key)));
+    Secret secret = binder.read(json);
+    return secret.metadata.with(decode(secret.data.get(key)));
   }
 
   /** Whether the entry is absent or has no bytes, so that writing it destroys nothing. */

@@ -2,9 +2,10 @@ package dev.starling.kube.watch.readers;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Interner;
-import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.KubeEndpoints;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +32,55 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   private static final int ENDPOINT_BYTES = 32;
   private static final Comparator<Endpoint> BY_NODE =
       Comparator.comparing(Endpoint::node, Comparator.nullsFirst(Comparator.naturalOrder()));
+  private static final Binder<Slice> BINDER =
+      MetadataReader.withLabel(SERVICE_LABEL::equals).binder(Slice.class);
 
   /** Interns the endpoints, because many slices refer to the same few nodes. */
   private final Interner<Endpoint> shared = new Interner<>();
 
   private final Interner<Hints> sharedHints = new Interner<>();
   private final boolean keepsUnready;
+
+  private record Slice(
+      Metadata metadata, String addressType, List<Entry> endpoints, List<Port> ports) {}
+
+  /** One of the slice's {@code endpoints}. */
+  private record Entry(
+      @Nullable String nodeName, List<String> addresses, Conditions conditions, Targets hints) {
+    @Nullable String node() {
+      return nodeName == null || nodeName.length() > NAME_LENGTH_MAX ? null : nodeName;
+    }
+
+    Endpoint endpoint() {
+      return new Endpoint(node(), conditions.ready, conditions.serving);
+    }
+  }
+
+  private record Conditions(
+      @Nullable Boolean ready, @Nullable Boolean serving, boolean terminating) {}
+
+  private record Targets(List<Target> forZones, List<Target> forNodes) {
+    Hints kept() {
+      return forZones.isEmpty() && forNodes.isEmpty()
+          ? Hints.NONE
+          : new Hints(names(forZones), names(forNodes));
+    }
+
+    private static List<String> names(List<Target> targets) {
+      return targets.stream().map(Target::name).filter(Objects::nonNull).toList();
+    }
+  }
+
+  private record Target(@Nullable String name) {}
+
+  /** A port without a protocol is one of TCP. */
+  private record Port(@Nullable String protocol, int port) {
+    boolean isTcp() {
+      return (protocol == null || protocol.equals("TCP"))
+          && port > 0
+          && port <= Character.MAX_VALUE;
+    }
+  }
 
   public SliceReader() {
     this(false);
@@ -56,25 +101,60 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   }
 
   private @Nullable ApiObject<CountedSlice> readCounted(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, draft::field);
-    KubeEndpoints kept = draft.kept();
+    Slice slice = BINDER.read(json);
+    KubeEndpoints kept = kept(slice);
     if (kept == null) {
-      return draft.metadata.with(null, 0);
+      return slice.metadata.with(null);
     }
+    int tcpPort = slice.ports.stream().filter(Port::isTcp).findFirst().map(Port::port).orElse(0);
     // kube-proxy ignores a slice of host names.
-    List<CountedSlice.Pod> pods = draft.addressType.equals("FQDN") ? List.of() : draft.pods;
-    var slice = new CountedSlice(kept, draft.addressType.equals("IPv6"), draft.tcpPort, pods);
-    return draft.metadata.with(
-        slice, draft.metadata.bytes() + bytes(kept) + slice.bytes(sharedHints));
+    List<CountedSlice.Pod> pods = slice.addressType.equals("FQDN") ? List.of() : readyPods(slice);
+    var counted = new CountedSlice(kept, slice.addressType.equals("IPv6"), tcpPort, pods);
+    return slice.metadata.with(
+        counted, slice.metadata.bytes() + bytes(kept) + counted.bytes(sharedHints));
   }
 
   @Override
   public @Nullable ApiObject<KubeEndpoints> read(JsonParser json) throws IOException {
-    Draft draft = new Draft();
-    draft.metadata.read(json, draft::field);
-    KubeEndpoints kept = draft.kept();
-    return draft.metadata.with(kept, kept == null ? 0 : draft.metadata.bytes() + bytes(kept));
+    Slice slice = BINDER.read(json);
+    KubeEndpoints kept = kept(slice);
+    return slice.metadata.with(kept, kept == null ? 0 : slice.metadata.bytes() + bytes(kept));
+  }
+
+  /** Returns the best endpoint of each node: a ready one, else a servable one, else any. */
+  private @Nullable KubeEndpoints kept(Slice slice) {
+    String service = slice.metadata.labels().getOrDefault(SERVICE_LABEL, "");
+    if (service.isEmpty()) {
+      return null;
+    }
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (Entry entry : slice.endpoints) {
+      Endpoint read = entry.endpoint();
+      boolean servable = read.isServable();
+      if (servable || keepsUnready) {
+        boolean ready = keepsUnready ? read.isReady() : servable;
+        endpoints.add(shared.one(new Endpoint(read.node(), ready, servable)));
+      }
+    }
+    Set<Endpoint> onePerNode = new TreeSet<>(BY_NODE);
+    endpoints.stream().filter(Endpoint::isReady).forEach(onePerNode::add);
+    endpoints.stream().filter(Endpoint::isServable).forEach(onePerNode::add);
+    onePerNode.addAll(endpoints);
+    return new KubeEndpoints(
+        new ObjectName(slice.metadata.name().namespace(), service), List.copyOf(onePerNode));
+  }
+
+  private List<CountedSlice.Pod> readyPods(Slice slice) {
+    List<CountedSlice.Pod> pods = new ArrayList<>();
+    for (Entry entry : slice.endpoints) {
+      // kube-proxy uses only the first address.
+      ServiceIp address =
+          entry.addresses.isEmpty() ? null : ServiceIp.parse(entry.addresses.getFirst());
+      if (address != null && entry.endpoint().isReady() && !entry.conditions.terminating) {
+        pods.add(new CountedSlice.Pod(entry.node(), address, sharedHints.one(entry.hints.kept())));
+      }
+    }
+    return pods;
   }
 
   private long bytes(KubeEndpoints slice) {
@@ -87,104 +167,5 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
       }
     }
     return sum;
-  }
-
-  private @Nullable Endpoint endpoint(JsonParser json, List<CountedSlice.Pod> pods)
-      throws IOException {
-    Conditions found = new Conditions();
-    JsonStream.object(json, found::field);
-    var read = new Endpoint(found.node, found.ready, found.serving);
-    if (found.address != null && read.isReady() && !found.terminating) {
-      pods.add(new CountedSlice.Pod(found.node, found.address, sharedHints.one(found.hints)));
-    }
-    boolean servable = read.isServable();
-    return servable || keepsUnready
-        ? shared.one(new Endpoint(found.node, keepsUnready ? read.isReady() : servable, servable))
-        : null;
-  }
-
-  private static final class Conditions {
-    private @Nullable String node;
-    private @Nullable Boolean ready;
-    private @Nullable Boolean serving;
-    private boolean terminating;
-    private Hints hints = Hints.NONE;
-    private @Nullable ServiceIp address;
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "nodeName" -> {
-          String text = JsonStream.text(json);
-          node = text == null || text.length() > NAME_LENGTH_MAX ? null : text;
-        }
-        // kube-proxy uses only the first address.
-        case "addresses" ->
-            address =
-                JsonStream.texts(json).stream().findFirst().map(ServiceIp::parse).orElse(null);
-        case "hints" -> hints = Hints.read(json);
-        case "conditions" -> JsonStream.object(json, this::condition);
-        default -> {}
-      }
-    }
-
-    private void condition(String name, JsonParser json) {
-      switch (name) {
-        case "ready" -> ready = JsonStream.truth(json);
-        case "serving" -> serving = JsonStream.truth(json);
-        case "terminating" -> terminating = Boolean.TRUE.equals(JsonStream.truth(json));
-        default -> {}
-      }
-    }
-  }
-
-  private static final class Port {
-    private int number;
-    private boolean tcp = true;
-
-    /** Returns the number of a TCP port, or else null. */
-    @Nullable Integer read(JsonParser json) throws IOException {
-      JsonStream.object(json, this::field);
-      return tcp && number > 0 && number <= Character.MAX_VALUE ? number : null;
-    }
-
-    private void field(String name, JsonParser json) throws IOException {
-      if (name.equals("port")) {
-        number = JsonStream.number(json, 0);
-      } else if (name.equals("protocol")) {
-        tcp = JsonStream.textOrEmpty(json).equals("TCP");
-      }
-    }
-  }
-
-  private final class Draft {
-    private final Metadata metadata = Metadata.withLabel(SERVICE_LABEL::equals);
-    private final List<CountedSlice.Pod> pods = new ArrayList<>();
-    private List<Endpoint> endpoints = List.of();
-    private String addressType = "";
-    private int tcpPort;
-
-    void field(String name, JsonParser json) throws IOException {
-      if (name.equals("endpoints")) {
-        pods.clear();
-        endpoints = JsonStream.list(json, element -> endpoint(element, pods));
-      } else if (name.equals("addressType")) {
-        addressType = JsonStream.textOrEmpty(json);
-      } else if (name.equals("ports")) {
-        tcpPort = JsonStream.list(json, it -> new Port().read(it)).stream().findFirst().orElse(0);
-      }
-    }
-
-    private @Nullable KubeEndpoints kept() {
-      String service = metadata.labels().get(SERVICE_LABEL);
-      if (service == null || service.isEmpty()) {
-        return null;
-      }
-      Set<Endpoint> onePerNode = new TreeSet<>(BY_NODE);
-      endpoints.stream().filter(Endpoint::isReady).forEach(onePerNode::add);
-      endpoints.stream().filter(Endpoint::isServable).forEach(onePerNode::add);
-      onePerNode.addAll(endpoints);
-      return new KubeEndpoints(
-          new ObjectName(metadata.name().namespace(), service), List.copyOf(onePerNode));
-    }
   }
 }

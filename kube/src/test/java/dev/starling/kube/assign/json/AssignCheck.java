@@ -83,7 +83,7 @@ final class AssignCheck {
     if (spec != null) {
       check(spec, PoolValidator.validate(List.of(spec), false).all().getFirst());
     }
-    AddressPool carrier = kept(new PoolReader(_ -> false, true), text);
+    AddressPool carrier = kept(PoolReader.withDefinition(_ -> false), text);
     if (carrier != null) {
       PoolSpec carried = PoolSpecReader.of(carrier);
       assertThat(carried.name()).isEqualTo(carrier.name());

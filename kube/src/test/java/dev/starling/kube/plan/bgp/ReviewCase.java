@@ -119,7 +119,8 @@ abstract class ReviewCase {
   }
 
   void pool(String name, String spec) {
-    cluster.pools.put(name, BgpCluster.read(new PoolReader(_ -> true, true), object(name, spec)));
+    cluster.pools.put(
+        name, BgpCluster.read(PoolReader.withDefinition(_ -> true), object(name, spec)));
   }
 
   void layer2(String name, String spec) {

@@ -52,7 +52,9 @@ final class InputsCheck {
           SliceReader.counting(),
           new NodeReader(_ -> true),
           new PodReader(),
-          new PoolReader(_ -> true),
+          // No annotation of the API has a space in its key, so the cache file uses one.
+          new PoolReader(key -> !key.contains(" ")),
+          PoolReader.withDefinition(key -> !key.contains(" ")),
           new AdvertisementReader(),
           new BgpObjectReader(),
           BgpObjectReader.ofSecrets("n1"),

@@ -1,14 +1,14 @@
 package dev.starling.kube.deadnode.marks.json;
 
 import dev.starling.kube.client.json.ApiObject;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.deadnode.marks.rules.Scope;
 import dev.starling.kube.deadnode.marks.rules.Slice;
 import dev.starling.kube.model.ObjectName;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -16,24 +16,24 @@ import tools.jackson.core.JsonParser;
 /** Reads whether a backend Service's Pods may be marked. A headless Service must opt in. */
 public final class BackendServiceReader
     implements ObjectReader<Map.Entry<ObjectName, Slice.Choice>> {
+  private static final Binder<Service> BINDER =
+      MetadataReader.withAnnotation(Scope.ANNOTATION::equals).binder(Service.class);
+
+  private record Service(Metadata metadata, Spec spec) {}
+
+  private record Spec(String clusterIP) {}
+
   @Override
   public @Nullable ApiObject<Map.Entry<ObjectName, Slice.Choice>> read(JsonParser json)
       throws IOException {
-    Metadata metadata = Metadata.withAnnotation(Scope.ANNOTATION::equals);
-    Map<String, String> spec = new HashMap<>();
-    metadata.read(
-        json,
-        (name, value) -> {
-          if (name.equals("spec")) {
-            spec.putAll(JsonStream.map(value, "clusterIP"::equals));
-          }
-        });
+    Service service = BINDER.read(json);
+    Metadata metadata = service.metadata;
     Slice.Choice choice =
-        "None".equals(spec.get("clusterIP")) ? Slice.Choice.NONE : Slice.Choice.MARK;
+        service.spec.clusterIP.equals("None") ? Slice.Choice.NONE : Slice.Choice.MARK;
     String annotation = metadata.annotations().get(Scope.ANNOTATION);
     if (annotation != null) {
       choice = annotation.strip().equalsIgnoreCase("true") ? Slice.Choice.MARK : Slice.Choice.SPARE;
     }
-    return metadata.with(Map.entry(metadata.name(), choice), 0);
+    return metadata.with(Map.entry(metadata.name(), choice));
   }
 }

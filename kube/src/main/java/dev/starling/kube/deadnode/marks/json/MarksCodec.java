@@ -1,5 +1,7 @@
 package dev.starling.kube.deadnode.marks.json;
 
+import dev.starling.kube.client.json.Binder;
+import dev.starling.kube.client.json.Checked;
 import dev.starling.kube.client.json.JsonBody;
 import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.deadnode.marks.rules.NodeMarks;
@@ -26,6 +28,9 @@ public final class MarksCodec {
   private static final int PUNCTUATION = 11;
   private static final Pattern NAME = Pattern.compile("[a-z0-9][-.a-z0-9]{0,252}");
   private static final JsonFactory FACTORY = JsonStream.factory();
+  private static final Binder<Message> BINDER = Binder.of(Message.class);
+
+  private record Message(String node, Checked<Integer> pauseMillis, List<List<String>> pods) {}
 
   private MarksCodec() {}
 
@@ -52,36 +57,25 @@ public final class MarksCodec {
 
   /** Returns null if the text is malformed. */
   public static @Nullable NodeMarks decode(String text) {
-    Draft draft = new Draft();
+    Message message;
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
-      JsonStream.object(json, draft::field);
+      message = BINDER.read(json);
     } catch (IOException | JacksonException _) {
       return null;
     }
-    return NAME.matcher(draft.node).matches() && draft.pauseMillis >= 0
-        ? new NodeMarks(draft.node, draft.pauseMillis, draft.pods)
-        : null;
-  }
-
-  private static final class Draft {
-    private String node = "";
-    private int pauseMillis;
-    private List<PodRef> pods = List.of();
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "node" -> node = JsonStream.textOrEmpty(json);
-        case "pauseMillis" -> pauseMillis = JsonStream.number(json, -1);
-        case "pods" -> pods = JsonStream.list(json, Draft::pod);
-        default -> {}
-      }
+    int pauseMillis = message.pauseMillis.orElse(0);
+    if (!NAME.matcher(message.node).matches()
+        || message.pauseMillis.malformed()
+        || pauseMillis < 0) {
+      return null;
     }
-
-    private static @Nullable PodRef pod(JsonParser json) throws IOException {
-      List<String> parts = JsonStream.texts(json);
-      PodRef pod = parts.size() < 3 ? null : new PodRef(parts.get(0), parts.get(1), parts.get(2));
-      return pod != null && isValid(pod) ? pod : null;
-    }
+    List<PodRef> pods =
+        message.pods.stream()
+            .filter(parts -> parts.size() >= 3)
+            .map(parts -> new PodRef(parts.get(0), parts.get(1), parts.get(2)))
+            .filter(MarksCodec::isValid)
+            .toList();
+    return new NodeMarks(message.node, pauseMillis, pods);
   }
 }

@@ -48,7 +48,10 @@ final class SnapshotReader {
           objects(json, new PodReader(), (key, pod) -> speakers.put(key.name(), pod));
       case SnapshotWriter.POOLS -> {
         metalLb = true;
-        objects(json, new PoolReader(_ -> true), (key, pool) -> pools.put(key.name(), pool));
+        objects(
+            json,
+            new PoolReader(_ -> true),
+            (key, pool) -> pools.put(key.name(), StoredPools.restore(pool)));
       }
       case SnapshotWriter.ADVERTISEMENTS -> {
         metalLb = true;

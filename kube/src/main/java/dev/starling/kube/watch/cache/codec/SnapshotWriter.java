@@ -151,7 +151,7 @@ final class SnapshotWriter {
   }
 
   private void pool(AddressPool pool) throws IOException {
-    metadata("", pool.name(), pool.labels(), pool.annotations());
+    metadata("", pool.name(), pool.labels(), StoredPools.annotationsOf(pool));
     json.writeObjectPropertyStart("spec");
     texts("addresses", pool.addresses());
     json.writeEndObject();

@@ -2,18 +2,13 @@ package dev.starling.kube.write.frrk8s.rules;
 
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.ApiStatus;
-import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Binder;
 import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.Weight;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -23,50 +18,57 @@ public final class FrrK8sReaders {
   static final String HOSTNAME = "kubernetes.io/hostname";
 
   private static final String NETWORK = "network ";
+  private static final MetadataReader NODES = MetadataReader.withLabel(HOSTNAME::equals);
+  private static final Binder<Configuration> CONFIGURATIONS =
+      MetadataReader.bare().binder(Configuration.class);
+  private static final Binder<NodeState> NODE_STATES =
+      MetadataReader.bare().binder(NodeState.class);
+  private static final Binder<Session> SESSIONS = MetadataReader.bare().binder(Session.class);
+
+  private record Configuration(Metadata metadata, Spec spec) {}
+
+  private record Spec(Bgp bgp) {}
+
+  private record Bgp(List<Router> routers) {}
+
+  private record Router(List<String> prefixes) {}
+
+  private record NodeState(Metadata metadata, NodeStatus status) {}
+
+  private record NodeStatus(
+      String lastConversionResult, String lastReloadResult, String runningConfig) {}
+
+  private record Session(Metadata metadata, SessionStatus status) {}
+
+  private record SessionStatus(String peer, String vrf, String bgpStatus, String bfdStatus) {}
 
   private FrrK8sReaders() {}
 
+  /** Reads a Node. */
   public static @Nullable ApiObject<Observed.Node> node(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.withLabel(HOSTNAME::equals);
-    metadata.read(json);
+    Metadata metadata = NODES.readObject(json);
     String hostname = metadata.labels().getOrDefault(HOSTNAME, "");
-    return metadata.with(new Observed.Node(metadata.uid(), hostname), 0);
+    return metadata.with(new Observed.Node(metadata.uid(), hostname));
   }
 
+  /** Reads an {@code FRRConfiguration}. */
   public static @Nullable ApiObject<Observed.Stored> configuration(JsonParser json)
       throws IOException {
-    Metadata metadata = Metadata.withLabel(_ -> false);
-    Set<String> prefixes = new HashSet<>();
-    metadata.read(
-        json,
-        JsonStream.in(
-            "spec",
-            JsonStream.in(
-                "bgp",
-                (name, value) -> {
-                  if (name.equals("routers")) {
-                    JsonStream.list(value, FrrK8sReaders::prefixes).forEach(prefixes::addAll);
-                  }
-                })));
-    return metadata.with(
-        new Observed.Stored(metadata.uid(), metadata.generation(), Set.copyOf(prefixes)), 0);
+    Configuration configuration = CONFIGURATIONS.read(json);
+    Metadata metadata = configuration.metadata;
+    Set<String> prefixes =
+        configuration.spec.bgp.routers.stream()
+            .flatMap(router -> router.prefixes.stream())
+            .collect(Collectors.toUnmodifiableSet());
+    return metadata.with(new Observed.Stored(metadata.uid(), metadata.generation(), prefixes));
   }
 
-  private static List<String> prefixes(JsonParser router) throws IOException {
-    List<String> prefixes = new ArrayList<>();
-    JsonStream.object(
-        router,
-        (name, value) ->
-            prefixes.addAll(name.equals("prefixes") ? JsonStream.texts(value) : List.of()));
-    return prefixes;
-  }
-
+  /** Reads an {@code FRRNodeState}. */
   public static @Nullable ApiObject<Observed.NodeState> nodeState(JsonParser json)
       throws IOException {
-    Metadata metadata = Metadata.withLabel(_ -> false);
-    UnaryOperator<String> status = status(json, metadata);
-    String conversion = status.apply("lastConversionResult");
-    String reload = status.apply("lastReloadResult");
+    NodeState state = NODE_STATES.read(json);
+    String conversion = state.status.lastConversionResult;
+    String reload = state.status.lastReloadResult;
     String failure = "";
     if (isFailure(conversion)) {
       failure = "merge the FRRConfigurations of this node (" + lastLine(conversion) + ")";
@@ -74,14 +76,15 @@ public final class FrrK8sReaders {
       failure = "reload FRR (" + lastLine(reload) + ")";
     }
     Set<String> networks =
-        status
-            .apply("runningConfig")
+        state
+            .status
+            .runningConfig
             .lines()
             .map(String::strip)
             .filter(line -> line.startsWith(NETWORK))
             .map(line -> line.substring(NETWORK.length()))
             .collect(Collectors.toUnmodifiableSet());
-    return metadata.with(new Observed.NodeState(failure, networks), 0);
+    return state.metadata.with(new Observed.NodeState(failure, networks));
   }
 
   private static boolean isFailure(String result) {
@@ -92,22 +95,16 @@ public final class FrrK8sReaders {
     return ApiStatus.oneLine(text.strip().lines().reduce("no reason given", (_, last) -> last));
   }
 
+  /** Reads a {@code BGPSessionState}. One of another VRF than the default is not kept. */
   public static @Nullable ApiObject<Observed.Session> session(JsonParser json) throws IOException {
-    Metadata metadata = Metadata.withLabel(_ -> false);
-    Function<String, String> status = status(json, metadata).andThen(ApiStatus::oneLine);
-    var session =
+    Session session = SESSIONS.read(json);
+    SessionStatus status = session.status;
+    var kept =
         new Observed.Session(
-            status.apply("peer"), status.apply("bgpStatus"), status.apply("bfdStatus"));
-    return metadata.with(status.apply("vrf").isEmpty() ? session : null, Weight.OBJECT);
-  }
-
-  /** Returns the texts of the status by name; a missing one is empty. */
-  private static UnaryOperator<String> status(JsonParser json, Metadata metadata)
-      throws IOException {
-    Map<String, String> texts = new HashMap<>();
-    metadata.read(
-        json,
-        JsonStream.in("status", (name, value) -> texts.put(name, JsonStream.textOrEmpty(value))));
-    return name -> texts.getOrDefault(name, "");
+            ApiStatus.oneLine(status.peer),
+            ApiStatus.oneLine(status.bgpStatus),
+            ApiStatus.oneLine(status.bfdStatus));
+    return session.metadata.with(
+        ApiStatus.oneLine(status.vrf).isEmpty() ? kept : null, Weight.OBJECT);
   }
 }
