@@ -34,24 +34,23 @@ final class ConnectionAudit {
     this.request = request;
   }
 
-  /** Has the node test its paths, and returns why the move would break connections. */
-  List<String> begin(ClusterStatus cluster, Forecast forecast) {
+  /** Has the node test its paths, and collects why the move would break connections. */
+  void begin(ClusterStatus cluster, Forecast forecast) {
     NodeState node = NodeState.in(cluster, client, request.node());
     boolean moves = node.hasClients();
     if (moves ? node.entry().drainCoverage() == null : node.entry().connections() == null) {
-      return List.of();
+      return;
     }
     var found = new MoveRisks(node, cluster, forecast);
     risks = found;
     failingChecks = node.entry().reported().checks().failing();
     followSpeaker(node);
     if (!moves) {
-      return List.of();
+      return;
     }
     DrainCheck check = check();
     idleWithoutDrain = check != null && Integer.valueOf(0).equals(check.openWithoutDrain());
     found.before(cluster, node.entry().drainCoverage(), check).forEach(this::add);
-    return doubts();
   }
 
   /** Takes in a state of the cluster during the wait. */

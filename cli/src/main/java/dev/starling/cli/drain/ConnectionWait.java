@@ -12,6 +12,7 @@ import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.NodeReport.Draining;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,9 @@ final class ConnectionWait {
   private final Runnable pause;
   private final ClusterStatus before;
   private final ConnectionAudit audit;
-  private @Nullable Draining remaining;
-  private boolean counting;
-  private long broken;
-  private boolean covered;
+
+  /** What the last answer said of the node; null before the first. */
+  private @Nullable NodeState last;
 
   ConnectionWait(
       SpeakerClient client,
@@ -46,7 +46,13 @@ final class ConnectionWait {
 
   /** Returns what the node drained at the last answer, or null. */
   @Nullable Draining remaining() {
-    return remaining;
+    return last == null ? null : last.entry().connections();
+  }
+
+  /** Whether the node drains IPs, and has yet to count their connections. */
+  private boolean isCounting() {
+    Draining left = remaining();
+    return last != null && last.isMember() && left != null && left.open() == null;
   }
 
   /** Returns why the move would break the connections that the operator wants to wait for. */
@@ -93,14 +99,15 @@ final class ConnectionWait {
 
   /** Returns what has or may have broken connections. */
   private Optional<String> damage() {
-    long lost = broken - broken(atStart());
+    NodeState atEnd = Objects.requireNonNull(last, "a wait ends only after an answer");
+    long lost = broken(atEnd) - broken(atStart());
     if (lost > 0) {
       return Optional.of(
           "The drain has ended, and has broken "
               + count(lost, "open connection")
               + ". The node's log has the reason, in its line on the connection drain.");
     }
-    if (!covered && atStart().entry().drainCoverage() != null) {
+    if (atEnd.entry().drainCoverage() == null && atStart().entry().drainCoverage() != null) {
       return Optional.of(
           "The drain may have broken connections: "
               + request.node()
@@ -115,7 +122,8 @@ final class ConnectionWait {
                     .map(_ -> "The drain has ended, and may have broken connections."));
   }
 
-  private DrainResult ended(DrainResult moved) {
+  /** Has the node test its paths once more, and judges the finished wait. */
+  private DrainResult end(DrainResult moved) {
     audit.end();
     return damage()
         .map(it -> moved.with(request.strict() ? Outcome.BROKEN : Outcome.DONE, it))
@@ -139,83 +147,86 @@ final class ConnectionWait {
   private DrainResult withRemaining(DrainResult moved, PrintWriter progress) {
     Duration wait = request.connectionWait();
     if (wait != null) {
-      String obstacle = await(wait, progress);
-      return obstacle.isEmpty()
-          ? ended(moved)
-          : moved.with(
-              Outcome.TIMEOUT,
-              "The wait for connections has timed out: "
-                  + obstacle
-                  + ". Repeat the command to wait again.");
+      return await(wait, progress)
+          .map(obstacle -> timedOut(moved, obstacle))
+          .orElseGet(() -> end(moved));
     }
     long beganNanos = System.nanoTime();
-    String obstacle = poll();
-    while (counting && System.nanoTime() - beganNanos < FIRST_COUNT_NANOS) {
+    Optional<String> obstacle = poll();
+    while (isCounting() && System.nanoTime() - beganNanos < FIRST_COUNT_NANOS) {
       pause.run();
       obstacle = poll();
     }
-    return remaining == null
+    return remaining() == null || obstacle.isEmpty()
         ? moved
-        : moved.with(Outcome.DONE, obstacle + ". To wait, add --wait-connections DURATION.");
+        : moved.with(Outcome.DONE, obstacle.get() + ". To wait, add --wait-connections DURATION.");
   }
 
-  /* As for the move, two polls in a row must agree. */
-  private String await(Duration wait, PrintWriter progress) {
+  private static DrainResult timedOut(DrainResult moved, String obstacle) {
+    return moved.with(
+        Outcome.TIMEOUT,
+        "The wait for connections has timed out: "
+            + obstacle
+            + ". Repeat the command to wait again.");
+  }
+
+  /** Returns the obstacle that has outlasted the wait. As for the move, two polls must agree. */
+  private Optional<String> await(Duration wait, PrintWriter progress) {
     long beganNanos = System.nanoTime();
     long shownNanos = beganNanos - PROGRESS_NANOS;
     String shown = "";
     boolean wasOver = false;
     while (true) {
-      String obstacle = poll();
+      Optional<String> obstacle = poll();
       long now = System.nanoTime();
       if (obstacle.isEmpty() ? wasOver : now - beganNanos >= wait.toNanos()) {
         return obstacle;
       }
       wasOver = obstacle.isEmpty();
-      boolean news = !wasOver && !counting && !obstacle.equals(shown);
+      boolean news = obstacle.isPresent() && !isCounting() && !obstacle.get().equals(shown);
       if (news && !request.json() && now - shownNanos >= PROGRESS_NANOS) {
-        progress.println(Table.shown("Waiting: " + obstacle + "."));
+        shown = obstacle.get();
+        progress.println(Table.shown("Waiting: " + shown + "."));
         progress.flush();
-        shown = obstacle;
         shownNanos = now;
       }
       pause.run();
     }
   }
 
-  /** Returns why the node may still have connections; empty if it has none. */
-  private String poll() {
+  /** Asks the speaker, keeps its answer, and returns why the node may still have connections. */
+  private Optional<String> poll() {
     try {
-      return obstacle(client.get("/api/cluster", ClusterStatus.class));
+      ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
+      NodeState node = NodeState.in(cluster, client, request.node());
+      audit.observe(cluster, node);
+      last = node;
+      return obstacle(cluster, node);
     } catch (Failure | SpeakerClient.Refused e) {
-      return String.valueOf(e.getMessage());
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
-  private String obstacle(ClusterStatus cluster) {
-    String name = request.node();
-    NodeState node = NodeState.in(cluster, client, name);
+  private static Optional<String> obstacle(ClusterStatus cluster, NodeState node) {
+    String name = node.entry().name();
     Draining left = node.entry().connections();
-    audit.observe(cluster, node);
-    remaining = left;
-    broken = broken(node);
-    covered = node.entry().drainCoverage() != null;
-    counting = left != null && left.open() == null && node.isMember();
     if (left != null) {
       String what =
           left.open() == null
               ? " may still serve connections"
               : " still serves " + count(left.open(), "connection");
-      return name + what + " to " + count(left.ips(), "IP");
+      return Optional.of(name + what + " to " + count(left.ips(), "IP"));
     }
     // A new speaker learns of its predecessor's drains from its peers.
     if (cluster.verdict().findings().stream()
         .anyMatch(
             it -> it.code() == ProblemCode.NODE_SETTLING && it.nodes().contains(cluster.node()))) {
-      return "the speaker of " + cluster.node() + " is starting";
+      return Optional.of("the speaker of " + cluster.node() + " is starting");
     }
     // A report from before the move lists no drain either.
     boolean early = node.lacksReport() || node.isHandingOver() || !node.state().equals("DRAINING");
-    return node.isMember() && early ? name + " does not report that it is drained" : "";
+    return node.isMember() && early
+        ? Optional.of(name + " does not report that it is drained")
+        : Optional.empty();
   }
 }

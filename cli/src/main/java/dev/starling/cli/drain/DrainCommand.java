@@ -67,7 +67,7 @@ public final class DrainCommand implements Command {
       throw new Failure("the change is made, but the move cannot be watched: " + e.getMessage());
     }
     return new DrainProcedure(client, request)
-        .run(change, () -> setDrain(false, arguments, console), console);
+        .run(change, () -> setDrain(/* drained= */ false, arguments, console), console);
   }
 
   private static void setDrain(boolean drained, ParseResult arguments, Console console) {

@@ -51,7 +51,7 @@ public final class DrainProcedure {
    *     also if the node is already in that state
    */
   public int run(Runnable change, Console console) {
-    return run(change, null, console);
+    return run(change, /* undo= */ null, console);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class DrainProcedure {
     boolean cutOff = !cluster.majority();
     var audit = new ConnectionAudit(client, request);
     var connections = new ConnectionWait(client, request, cluster, audit, this::pause);
-    DrainResult result = result(change, cluster, connections, audit);
+    DrainResult result = move(change, cluster, connections, audit);
     if (result.outcome() == Outcome.DEMOTION_FAILED) {
       result = withCauses(result);
     }
@@ -93,7 +93,8 @@ public final class DrainProcedure {
     return result.outcome().exitCode;
   }
 
-  private DrainResult result(
+  /** Makes the change unless it is refused, and waits for the move. */
+  private DrainResult move(
       Runnable change, ClusterStatus cluster, ConnectionWait connections, ConnectionAudit audit) {
     long losses = 0;
     boolean unserved = false;
@@ -112,7 +113,8 @@ public final class DrainProcedure {
       if (notKept.isPresent() && !request.force()) {
         return refusal(notKept.get());
       }
-      List<String> risks = audit.begin(cluster, forecast);
+      audit.begin(cluster, forecast);
+      List<String> risks = audit.doubts();
       if (!risks.isEmpty() && request.strict() && !request.force()) {
         return strictRefusal(risks);
       }
@@ -187,15 +189,24 @@ public final class DrainProcedure {
     long lastNanos = deadlineNanos + 4 * poll.toNanos();
     DrainResult previous = progress.unknown("the speaker has not answered");
     boolean extended = false;
+    boolean handingOver = false;
     while (true) {
       pause();
-      DrainResult result = check(progress);
+      DrainResult result;
+      try {
+        Observation now = observe();
+        handingOver = request.drain() && now.isHandingOver();
+        result = progress.judge(now);
+      } catch (Failure | SpeakerClient.Refused e) {
+        // The change is made, and a speaker that restarts will answer again.
+        result = progress.unknown(String.valueOf(e.getMessage()));
+      }
       boolean finished = result.outcome() != Outcome.TIMEOUT;
       if (finished && result.equals(previous)) {
         return result;
       }
       if (System.nanoTime() - deadlineNanos >= 0) {
-        if (!finished && progress.isHandingOver() && System.nanoTime() - lastNanos < 0) {
+        if (!finished && handingOver && System.nanoTime() - lastNanos < 0) {
           previous = result;
           continue;
         }
@@ -208,15 +219,6 @@ public final class DrainProcedure {
         extended = true;
       }
       previous = result;
-    }
-  }
-
-  private DrainResult check(DrainProgress progress) {
-    try {
-      return progress.judge(observe());
-    } catch (Failure | SpeakerClient.Refused e) {
-      // The change is made, and a speaker that restarts will answer again.
-      return progress.unknown(String.valueOf(e.getMessage()));
     }
   }
 

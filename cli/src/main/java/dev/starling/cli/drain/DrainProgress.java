@@ -23,6 +23,11 @@ final class DrainProgress {
    */
   record Observation(
       NodeState node, Set<String> held, Map<String, Announcers> ips, Promotions promotions) {
+    /** Whether the node drains, and has yet to hand an IP over. */
+    boolean isHandingOver() {
+      return node.isDraining() && node.isHandingOver();
+    }
+
     long countOf(Predicate<Announcers> test) {
       return ips.values().stream().filter(test).count();
     }
@@ -33,7 +38,6 @@ final class DrainProgress {
   private final Observation before;
   private final long acceptedLosses;
   private final boolean cutOff;
-  private boolean handingOver;
 
   /** A forced drain does not wait for the {@code acceptedLosses} IPs that cannot move. */
   DrainProgress(DrainRequest request, Observation before, long acceptedLosses, boolean cutOff) {
@@ -49,11 +53,6 @@ final class DrainProgress {
     return request.drain() ? judgeDrain(now) : judgeUndrain(now);
   }
 
-  /** Whether the node was still handing over at the last observation. */
-  boolean isHandingOver() {
-    return handingOver;
-  }
-
   /** Returns the result of a wait that ends without news from the speaker. */
   DrainResult unknown(String cause) {
     return pending(cause, List.of(), List.of());
@@ -66,8 +65,10 @@ final class DrainProgress {
             .filter(ip -> ip.problem() && before.held.contains(ip.ip()) && wasAnnounced(ip))
             .map(ip -> new Lost(ip.ip(), ip.service(), Lost.UNANNOUNCED))
             .toList();
-    handingOver = now.node.isDraining() && now.node.isHandingOver();
-    if (now.node.isDraining() && !handingOver && !now.node.failedDemotions().isEmpty()) {
+
+    if (now.node.isDraining()
+        && !now.node.isHandingOver()
+        && !now.node.failedDemotions().isEmpty()) {
       String summary = "The drain of " + name + " has failed, and no other node was promoted.";
       return new DrainResult(
           Outcome.DEMOTION_FAILED, summary, List.of(), List.of(), 0, now.node.failedDemotions());

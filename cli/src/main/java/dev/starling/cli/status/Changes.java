@@ -12,8 +12,8 @@ import java.util.Objects;
 final class Changes {
   private Map<String, String> before = Map.of();
 
-  /** Returns one line for each fact that is new, has changed or is gone. */
-  List<String> next(StatusView view) {
+  /** Keeps the status, and returns a line for each fact that is new, has changed or is gone. */
+  List<String> advanceTo(StatusView view) {
     Map<String, String> now = facts(view);
     List<String> lines = new ArrayList<>();
     now.forEach(

@@ -95,7 +95,7 @@ public record StatusFilter(String service, String node, boolean problems) {
     status.routes().forEach(it -> services.merge(it.ip(), it.service(), (a, b) -> a + " " + b));
     return it ->
         (node.isEmpty() || node.equals(it.node()))
-            && selects(services.getOrDefault(it.ip(), ""), false);
+            && selects(services.getOrDefault(it.ip(), ""), /* hasProblem= */ false);
   }
 
   private static boolean isUnsent(Route route) {

@@ -91,7 +91,7 @@ public final class StatusTable {
     }
     if (!primaries.isEmpty()) {
       section(PrimaryTable.of(primaries));
-      explained("PRIMARY", PrimaryTable.MEANING);
+      addToLegend("PRIMARY", PrimaryTable.MEANING);
     }
     balance(status);
     serviceRoutes(status);
@@ -129,14 +129,16 @@ public final class StatusTable {
         : String.join(", ", nodes) + (more > 0 ? " and " + more + " more" : "") + ": ";
   }
 
-  private String explained(String word, String meaning) {
+  /** Adds a word to the legend below the tables, and returns it. */
+  private String addToLegend(String word, String meaning) {
     legend.add(String.format(Locale.ROOT, "%-10s = %s", word, meaning));
     return word;
   }
 
   private String markIf(boolean self) {
     return self
-        ? " " + explained("*", "this node; as a usable link, any link for services that name none")
+        ? " "
+            + addToLegend("*", "this node; as a usable link, any link for services that name none")
         : "";
   }
 
@@ -350,7 +352,7 @@ public final class StatusTable {
       } else {
         table.row(
             drain.ip(),
-            drain.node() + markIf(true),
+            drain.node() + markIf(/* self= */ true),
             Objects.toString(own.open(), "not counted yet"),
             age(own.remainingMillis()));
       }
@@ -398,11 +400,11 @@ public final class StatusTable {
               ? "unknown"
               : member.draining() ? "draining" : member.settled() ? "settled" : "settling";
       if (member.voteOnly()) {
-        state += ", " + explained("voter", "the node counts for the quorum, and owns nothing");
+        state += ", " + addToLegend("voter", "the node counts for the quorum, and owns nothing");
       }
-      explained("LIFE", "the id of a speaker's process; it changes with each restart");
+      addToLegend("LIFE", "the id of a speaker's process; it changes with each restart");
       if (member.usableLinks().contains(ServicePlan.ROUTED)) {
-        explained(ServicePlan.ROUTED, "as a usable link: the node can reach a router");
+        addToLegend(ServicePlan.ROUTED, "as a usable link: the node can reach a router");
       }
       table.row(
           member.node() + markIf(member.self()),
@@ -425,13 +427,13 @@ public final class StatusTable {
 
   private String link(NodeStatus.Link link) {
     if (link.dead()) {
-      return explained("dead", "the link has a carrier, but fails its check");
+      return addToLegend("dead", "the link has a carrier, but fails its check");
     }
     if (link.usable()) {
       return "usable";
     }
     if (!link.present()) {
-      return explained("gone", "this host has no interface of that name");
+      return addToLegend("gone", "this host has no interface of that name");
     }
     if (!link.up()) {
       return "down";
@@ -452,7 +454,7 @@ public final class StatusTable {
     section(tables.shares());
     tables.reasons(this::line);
     if (!BalanceFields.in(status).isEmpty()) {
-      explained("SHARES", "of new flows, as this node sees them; 'starling why' has the owner's");
+      addToLegend("SHARES", "of new flows, as this node sees them; 'starling why' has the owner's");
     }
   }
 
@@ -492,16 +494,17 @@ public final class StatusTable {
 
   private String notOwned(boolean hasShare) {
     return hasShare
-        ? explained("serving", "another node owns the IP, and this node has a share of its flows")
-        : explained("elsewhere", "another node owns the IP; its status shows if it answers");
+        ? addToLegend("serving", "another node owns the IP, and this node has a share of its flows")
+        : addToLegend("elsewhere", "another node owns the IP; its status shows if it answers");
   }
 
   private String answering(NodeStatus.Ip ip) {
     if (ip.links().contains(ServicePlan.PROVIDED)) {
-      return explained("provider", "this node owns the IP, and has had the provider route it here");
+      return addToLegend(
+          "provider", "this node owns the IP, and has had the provider route it here");
     }
     return ip.links().contains(ServicePlan.ROUTED)
-        ? explained("routed", "this node owns the IP, and announces it to routers only")
+        ? addToLegend("routed", "this node owns the IP, and announces it to routers only")
         : "answering";
   }
 

@@ -56,7 +56,7 @@ public final class Watch {
 
   private void unreachable(String error, String time) {
     if (form == Form.JSON) {
-      out.println(Json.text(new Outage(time, false, error)));
+      out.println(Json.text(new Outage(time, /* reachable= */ false, error)));
     } else {
       out.println(
           time + " the speaker is unreachable, and the data is stale: " + Table.shown(error));
@@ -71,12 +71,18 @@ public final class Watch {
       out.print(HOME_AND_CLEAR + frame);
       return;
     }
-    List<String> lines = changes.next(view);
+    List<String> lines = changes.advanceTo(view);
     if (form == Form.LINES) {
       print(lines, time);
     } else if (!lines.isEmpty() || !reachable) {
       out.println(
-          Json.text(new Update(time, true, view.verdict().json(), lines, view.status().json())));
+          Json.text(
+              new Update(
+                  time,
+                  /* reachable= */ true,
+                  view.verdict().json(),
+                  lines,
+                  view.status().json())));
     }
   }
 

@@ -195,8 +195,9 @@ public record ClusterState(
     return election.facts().keySet().stream()
         .anyMatch(
             node ->
-                standings.rank(node, wanted.ip(), wanted.service(), false)
-                    != standings.rank(node, wanted.ip(), wanted.service(), true));
+                standings.rank(node, wanted.ip(), wanted.service(), /* afterFailback= */ false)
+                    != standings.rank(
+                        node, wanted.ip(), wanted.service(), /* afterFailback= */ true));
   }
 
   /**

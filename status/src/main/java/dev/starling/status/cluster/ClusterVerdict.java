@@ -50,7 +50,8 @@ final class ClusterVerdict {
     if (state.isStarting()) {
       verdict.judgeStart();
     } else {
-      verdict.severalPrimaries = RoleFindings.addTo(verdict.findings, state);
+      RoleFindings.addTo(verdict.findings, state);
+      verdict.severalPrimaries = RoleFindings.hasSeveralPrimaries(state);
       verdict.judgeIps();
       verdict.judgeServices();
       verdict.judgeFeatures();
@@ -498,11 +499,11 @@ final class ClusterVerdict {
 
   private String waiting() {
     // The plan may list the same Services.
-    waitingServices = Math.max(waitingServices, idle);
-    if (waitingServices == 0) {
+    long count = Math.max(waitingServices, idle);
+    if (count == 0) {
       return "";
     }
-    return (waitingServices == 1 ? " 1 Service waits" : " " + waitingServices + " Services wait")
+    return (count == 1 ? " 1 Service waits" : " " + count + " Services wait")
         + " for an IP or a ready endpoint.";
   }
 }

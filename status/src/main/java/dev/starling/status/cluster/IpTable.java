@@ -78,9 +78,7 @@ public final class IpTable {
     for (int index = 0; index < routes.size(); index++) {
       ServiceIp ip = routes.ip(index);
       if (!outcome.rankings().containsKey(ip)) {
-        rows.add(
-            new Row(
-                ip, routes.service(index).name(), null, -1, index, null, "", lacksRoute(index)));
+        rows.add(onlyRouted(ip, index));
       }
     }
     rows.sort(ORDER);
@@ -90,6 +88,18 @@ public final class IpTable {
       }
     }
     problems = (int) rows.stream().filter(Row::problem).count();
+  }
+
+  private Row onlyRouted(ServiceIp ip, int routed) {
+    return new Row(
+        ip,
+        routes.service(routed).name(),
+        /* wanted= */ null,
+        /* elected= */ -1,
+        routed,
+        /* owner= */ null,
+        /* refusal= */ "",
+        lacksRoute(routed));
   }
 
   private Row elected(IpRanking wanted, int index) {

@@ -11,8 +11,12 @@ import java.util.TreeMap;
 final class RoleFindings {
   private RoleFindings() {}
 
-  /** Returns whether a service has several primaries. */
-  static boolean addTo(VerdictFindings findings, ClusterState state) {
+  static boolean hasSeveralPrimaries(ClusterState state) {
+    return primariesByService(state).values().stream().anyMatch(nodes -> nodes.size() > 1);
+  }
+
+  /** Returns the nodes whose role checks find a primary, for each service that has such checks. */
+  private static Map<String, List<String>> primariesByService(ClusterState state) {
     Map<String, List<String>> primaries = new TreeMap<>();
     for (ClusterState.Node node : state.nodes()) {
       node.reported()
@@ -26,28 +30,32 @@ final class RoleFindings {
                 }
               });
     }
-    primaries.forEach(
-        (service, nodes) -> {
-          if (nodes.size() > 1) {
-            findings.add(
-                ProblemCode.SEVERAL_PRIMARIES.word(),
-                nodes,
-                VerdictFindings.listed(nodes, nodes.size())
-                    + " each claim to be the primary of "
-                    + service
-                    + ".",
-                "Stop the application on the host with the older data, and ask its manager why.");
-          } else if (nodes.isEmpty() && isUnannounced(state, service)) {
-            findings.add(
-                ProblemCode.NO_PRIMARY.word(),
-                List.of(),
-                "No member is the primary of " + service + ".",
-                "Have the application's manager promote a replica; the IP follows it.");
-          } else if (nodes.isEmpty()) {
-            addOwnerInDoubt(findings, state, service);
-          }
-        });
-    return primaries.values().stream().anyMatch(nodes -> nodes.size() > 1);
+    return primaries;
+  }
+
+  static void addTo(VerdictFindings findings, ClusterState state) {
+    primariesByService(state)
+        .forEach(
+            (service, nodes) -> {
+              if (nodes.size() > 1) {
+                findings.add(
+                    ProblemCode.SEVERAL_PRIMARIES.word(),
+                    nodes,
+                    VerdictFindings.listed(nodes, nodes.size())
+                        + " each claim to be the primary of "
+                        + service
+                        + ".",
+                    "Stop the application on the host with the older data, and ask its manager why.");
+              } else if (nodes.isEmpty() && isUnannounced(state, service)) {
+                findings.add(
+                    ProblemCode.NO_PRIMARY.word(),
+                    List.of(),
+                    "No member is the primary of " + service + ".",
+                    "Have the application's manager promote a replica; the IP follows it.");
+              } else if (nodes.isEmpty()) {
+                addOwnerInDoubt(findings, state, service);
+              }
+            });
   }
 
   private static void addOwnerInDoubt(

@@ -70,10 +70,10 @@ public final class RoutedIps {
     int count = bits.cardinality();
     if (count <= LISTED_MAX) {
       List<String> listed = bits.stream().mapToObj(index -> ips[index].text()).toList();
-      return new NodeReport.Routes(count, listed, null, null);
+      return new NodeReport.Routes(count, listed, /* digest= */ null, /* bits= */ null);
     }
     return new NodeReport.Routes(
-        count, null, digest, Base64.getEncoder().encodeToString(bits.toByteArray()));
+        count, /* ips= */ null, digest, Base64.getEncoder().encodeToString(bits.toByteArray()));
   }
 
   /** Reads a node's routes. Returns null if its bits stand for other IPs than this table's. */

@@ -63,8 +63,15 @@ public final class Simulation {
       return;
     }
     String owner = wanted == null ? null : whatIf.owner(wanted);
-    String reason =
-        wanted != null && owner == null ? whatIf.silence(wanted).name() : routesLost(row);
+    String reason = "";
+    RoutedService routed = state.ips().routedService(row);
+    if (wanted != null && owner == null) {
+      reason = whatIf.silence(wanted).name();
+    } else if (routed != null && !routed.ownerOnly()) {
+      // The route of an owner-only IP follows the election.
+      anyRouted = true;
+      reason = routesLost(row, routed);
+    }
     if (reason.isEmpty() && owner != null && endsService(row, owner)) {
       reason = CANNOT_SERVE;
     }
@@ -101,13 +108,7 @@ public final class Simulation {
   }
 
   /** Returns why the routers would lose the IP; empty if they would not. */
-  private String routesLost(IpTable.Row row) {
-    RoutedService service = state.ips().routedService(row);
-    // The route of an owner-only IP follows the election.
-    if (service == null || service.ownerOnly()) {
-      return "";
-    }
-    anyRouted = true;
+  private String routesLost(IpTable.Row row, RoutedService service) {
     List<String> nodes = state.ips().routedBy(row);
     if (!nodes.isEmpty() && down.containsAll(nodes)) {
       return NO_ROUTE;

@@ -60,7 +60,7 @@ public final class Explainer {
       Viewpoint viewpoint,
       SortedMap<String, NodeAnswer> answers,
       List<? extends WhyFeature> features) {
-    return new Explainer(subject, viewpoint, answers, features).result();
+    return new Explainer(subject, viewpoint, answers, features).explainAll();
   }
 
   /** Returns the causes and remedies as one text; empty unless the Service needs a Warning. */
@@ -69,10 +69,10 @@ public final class Explainer {
       Viewpoint viewpoint,
       SortedMap<String, NodeAnswer> answers,
       List<? extends WhyFeature> features) {
-    return new Explainer(service, viewpoint, answers, features).warning();
+    return new Explainer(service, viewpoint, answers, features).composeWarning();
   }
 
-  private String warning() {
+  private String composeWarning() {
     if (!matches.containsKey(self)) {
       return "";
     }
@@ -107,7 +107,7 @@ public final class Explainer {
     return self + " has no quorum, so this is only the view of its own side.";
   }
 
-  private Explanation result() {
+  private Explanation explainAll() {
     SortedSet<String> names = new TreeSet<>();
     matches.values().forEach(it -> it.services().forEach(s -> names.add(s.name())));
     boolean found = !names.isEmpty() && (subject.ip() != null || names.size() == 1);

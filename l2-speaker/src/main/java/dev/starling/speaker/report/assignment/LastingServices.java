@@ -1,6 +1,6 @@
 package dev.starling.speaker.report.assignment;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -10,13 +10,18 @@ final class LastingServices {
 
   private Map<String, Long> sinceNanos = Map.of();
 
-  /** Returns those of {@code found} that every call has had for ten seconds. */
-  List<String> of(List<String> found, long now) {
-    Map<String, Long> since = new HashMap<>();
+  /** Starts the time of each Service that is new in {@code found}, and forgets the others. */
+  void observe(List<String> found, long now) {
+    Map<String, Long> since = new LinkedHashMap<>();
     found.forEach(name -> since.put(name, sinceNanos.getOrDefault(name, now)));
     sinceNanos = since;
-    return found.stream()
-        .filter(name -> now - since.getOrDefault(name, now) >= AssignmentProblems.DELAY.toNanos())
+  }
+
+  /** Returns the Services that have been found for ten seconds, in the order of the last list. */
+  List<String> lasting(long now) {
+    return sinceNanos.entrySet().stream()
+        .filter(it -> now - it.getValue() >= AssignmentProblems.DELAY.toNanos())
+        .map(Map.Entry::getKey)
         .toList();
   }
 

@@ -40,7 +40,9 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
   public List<Problem> get() {
     Map<String, String> details = find();
     Map<String, List<String>> byWithdrawal = new TreeMap<>();
-    for (String service : timer.of(List.copyOf(details.keySet()), clock.getAsLong())) {
+    long now = clock.getAsLong();
+    timer.observe(List.copyOf(details.keySet()), now);
+    for (String service : timer.lasting(now)) {
       String detail = details.getOrDefault(service, "");
       String withdrawal = KubernetesReasons.isWithdrawal(detail) ? detail : "";
       byWithdrawal.computeIfAbsent(withdrawal, _ -> new ArrayList<>()).add(service);

@@ -23,7 +23,10 @@ public final class UnassignedServices implements Supplier<List<Problem>> {
   /** Returns one problem for all Services that have lacked an IP for ten seconds. */
   @Override
   public List<Problem> get() {
-    List<String> lasting = timer.of(find(), clock.getAsLong());
+    List<String> found = find();
+    long now = clock.getAsLong();
+    timer.observe(found, now);
+    List<String> lasting = timer.lasting(now);
     if (lasting.isEmpty()) {
       return List.of();
     }

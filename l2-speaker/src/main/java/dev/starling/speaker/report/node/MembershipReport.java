@@ -44,7 +44,8 @@ public final class MembershipReport {
 
   private static List<GroupStatus.Capability> capabilities(List<String> outdatedNodes) {
     List<GroupStatus.Capability> all = new ArrayList<>();
-    COMMON_FEATURES.forEach(name -> all.add(new GroupStatus.Capability(name, true, List.of())));
+    COMMON_FEATURES.forEach(
+        name -> all.add(new GroupStatus.Capability(name, /* active= */ true, List.of())));
     String newest = "protocol-" + Protocol.CURRENT.release();
     all.add(new GroupStatus.Capability(newest, outdatedNodes.isEmpty(), outdatedNodes));
     return all;

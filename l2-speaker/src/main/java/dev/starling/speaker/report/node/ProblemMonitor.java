@@ -68,14 +68,19 @@ public final class ProblemMonitor implements AutoCloseable {
   }
 
   private void tick() {
+    countTick();
     if (isPollDue()) {
       var _ = requestPoll();
     }
   }
 
-  /** Counts a tick of the timer, and returns whether it needs a poll. */
-  boolean isPollDue() {
+  /** Counts the ticks of the timer since the last one that needed a poll. */
+  void countTick() {
     quietTicks = atRest && quietTicks < QUIET_TICKS_MAX && isQuiet() ? quietTicks + 1 : 0;
+  }
+
+  /** Whether the last tick needs a poll. */
+  boolean isPollDue() {
     return quietTicks == 0;
   }
 

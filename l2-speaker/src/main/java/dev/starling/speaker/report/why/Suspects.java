@@ -59,7 +59,7 @@ public final class Suspects {
     }
     if (owners.leader() || !found.isEmpty()) {
       BgpReport report = bgp.get();
-      Set<ServiceIp> ips = owners.leader() ? unrouted(report, nowNanos) : Set.of();
+      Set<ServiceIp> ips = owners.leader() ? refreshUnrouted(report, nowNanos) : Set.of();
       for (BgpStatus.Route route : report.status().routes()) {
         found.computeIfPresent(
             route.service().name(), (_, it) -> new Suspect(it.code(), /* routed= */ true));
@@ -99,7 +99,7 @@ public final class Suspects {
   }
 
   /** The members are asked only while this node's own routes do not settle the question. */
-  private Set<ServiceIp> unrouted(BgpReport report, long nowNanos) {
+  private Set<ServiceIp> refreshUnrouted(BgpReport report, long nowNanos) {
     if (routesDueNanos == Instants.NEVER || Instants.hasCome(routesDueNanos, nowNanos)) {
       routesDueNanos = nowNanos + ROUTES_NANOS;
       boolean delivered =

@@ -12,22 +12,23 @@ final class LinkHistory {
 
   /** The history of one link. */
   record Entry(long changes, long conflicts, boolean wasUsable) {
-    private static final Entry NONE = new Entry(0, 0, false);
+    private static final Entry NONE =
+        new Entry(/* changes= */ 0, /* conflicts= */ 0, /* wasUsable= */ false);
   }
 
   private final SequencedMap<String, Entry> links = new LinkedHashMap<>();
 
   void changed(String link, boolean usable) {
-    add(link, 1, 0, usable);
+    add(link, /* changes= */ 1, /* conflicts= */ 0, usable);
   }
 
   void conflict(String link) {
-    add(link, 0, 1, false);
+    add(link, /* changes= */ 0, /* conflicts= */ 1, /* usable= */ false);
   }
 
   /** Records the state that a scrape found, and returns the link's history. */
-  Entry seen(String link, boolean usable) {
-    return add(link, 0, 0, usable);
+  Entry recordScrape(String link, boolean usable) {
+    return add(link, /* changes= */ 0, /* conflicts= */ 0, usable);
   }
 
   synchronized Set<String> names() {

@@ -172,7 +172,7 @@ public final class SpeakerMetrics {
   private void links(Sample sample, NodeStatus status, NeededLinks needed) {
     for (NodeStatus.Link link : status.links()) {
       String name = link.name();
-      LinkHistory.Entry history = links.seen(name, link.usable());
+      LinkHistory.Entry history = links.recordScrape(name, link.usable());
       sample.set(Metrics.LINK_USABLE, link.usable() ? 1 : 0, name);
       sample.set(Metrics.LINK_NEEDED, history.wasUsable() || needed.contains(name) ? 1 : 0, name);
       sample.set(Metrics.LINK_CHANGES, history.changes(), name);

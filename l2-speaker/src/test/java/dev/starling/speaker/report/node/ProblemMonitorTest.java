@@ -94,12 +94,12 @@ class ProblemMonitorTest {
   @Test
   void quietSourcesArePolledOnlyForTheAudit() {
     var monitor = monitor(List.of(published(List::of)));
-    assertThat(monitor.isPollDue()).isTrue();
+    assertThat(tickNeedsPoll(monitor)).isTrue();
     monitor.poll(0);
     for (int tick = 0; tick < ProblemMonitor.QUIET_TICKS_MAX; tick++) {
-      assertThat(monitor.isPollDue()).isFalse();
+      assertThat(tickNeedsPoll(monitor)).isFalse();
     }
-    assertThat(monitor.isPollDue()).isTrue();
+    assertThat(tickNeedsPoll(monitor)).isTrue();
   }
 
   @Test
@@ -108,12 +108,12 @@ class ProblemMonitorTest {
     var monitor = monitor(List.of(new ProblemSource(List::of, quiet::get)));
     monitor.poll(0);
     quiet.set(false);
-    assertThat(monitor.isPollDue()).isTrue();
+    assertThat(tickNeedsPoll(monitor)).isTrue();
     monitor.poll(1);
     quiet.set(true);
-    assertThat(monitor.isPollDue()).isTrue();
+    assertThat(tickNeedsPoll(monitor)).isTrue();
     monitor.poll(2);
-    assertThat(monitor.isPollDue()).isFalse();
+    assertThat(tickNeedsPoll(monitor)).isFalse();
   }
 
   @Test
@@ -124,12 +124,17 @@ class ProblemMonitorTest {
     monitor.poll(0);
     source.clear();
     monitor.poll(1);
-    assertThat(monitor.isPollDue()).isTrue();
+    assertThat(tickNeedsPoll(monitor)).isTrue();
     monitor.poll(TimeUnit.MINUTES.toNanos(2));
-    assertThat(monitor.isPollDue()).isFalse();
+    assertThat(tickNeedsPoll(monitor)).isFalse();
   }
 
   private static ProblemMonitor monitor(List<ProblemSource> sources) {
     return new ProblemMonitor(sources, problem -> problem.cause().equals("ping_not_answered"));
+  }
+
+  private static boolean tickNeedsPoll(ProblemMonitor monitor) {
+    monitor.countTick();
+    return monitor.isPollDue();
   }
 }

@@ -106,7 +106,9 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
   /** Returns the reports of {@code peers}. The first call for a while waits for them. */
   public Map<MemberId, PeerReport> reports(Collection<MemberId> peers) {
     synchronized (lock) {
-      if (subscriptions.want(System.nanoTime())) {
+      boolean first = !subscriptions.isWanted();
+      subscriptions.want(System.nanoTime());
+      if (first) {
         post(_ -> {});
         await(() -> subscriptions.reports(System.nanoTime()).keySet().containsAll(peers));
       }

@@ -43,12 +43,11 @@ final class ReportSubscriptions {
     this.outbox = outbox;
   }
 
-  /** A client asks for the reports. Returns whether it is the first for a while. */
-  boolean want(long nowNanos) {
+  /** A client asks for the reports. */
+  void want(long nowNanos) {
     boolean first = !isWanted();
     wantedUntil = nowNanos + EXPIRY_NANOS;
     tickNanos = first ? nowNanos : tickNanos;
-    return first;
   }
 
   boolean isWanted() {
