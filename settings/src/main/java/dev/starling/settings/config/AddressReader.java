@@ -118,10 +118,11 @@ public final class AddressReader {
       value.refuse("is IPv4 written as IPv6", "write " + ip);
       return null;
     }
-    return slash < 0 || isHost(ip, text.substring(slash + 1), spareBits, value) ? ip : null;
+    return slash < 0 || checkHost(ip, text.substring(slash + 1), spareBits, value) ? ip : null;
   }
 
-  private static boolean isHost(ServiceIp ip, String length, int spareBits, Value value) {
+  /** Returns false after it has noted that the address with its length is not one host's. */
+  private static boolean checkHost(ServiceIp ip, String length, int spareBits, Value value) {
     byte[] bytes = ip.address().getAddress();
     int bits = 8 * bytes.length;
     int hostBits = length.matches("[0-9]{1,3}") ? bits - Integer.parseInt(length) : -1;

@@ -36,12 +36,12 @@ public final class ConfigFile {
    * @param host what holds where the file says nothing
    */
   public static Reading read(byte[] content, Surroundings host) {
-    return read(content, host, null);
+    return read(content, host, /* frrSockets= */ null);
   }
 
   /** As {@link #read(byte[], Surroundings)}, of decoded text. */
   public static Reading read(String content, Surroundings host) {
-    return read(content, false, host, null, Variables.NONE);
+    return read(content, /* damaged= */ false, host, /* frrSockets= */ null, Variables.NONE);
   }
 
   /** As {@link #read(byte[], Surroundings)}, with the value of {@code STARLING_FRR_SOCKETS}. */
@@ -79,7 +79,7 @@ public final class ConfigFile {
     Fault other = Mistakes.otherFormat(content);
     List<Fault> shown = InlinePasswords.hidden(reading.faults(), content);
     return other == null
-        ? new Reading(shown, reading.keyFile(), reading.kubernetes(), null)
+        ? new Reading(shown, reading.keyFile(), reading.kubernetes(), /* config= */ null)
         : bad(List.of(other));
   }
 
@@ -89,7 +89,7 @@ public final class ConfigFile {
     YamlNode root =
         content.length > Settings.MAX_FILE_BYTES
             ? null
-            : YamlTree.parse(Encodings.decode(content), false, ignored);
+            : YamlTree.parse(Encodings.decode(content), /* damaged= */ false, ignored);
     return root == null ? List.of() : PeersReader.namesIn(new Section(root, "", "", ignored));
   }
 
@@ -107,7 +107,8 @@ public final class ConfigFile {
     return bad(List.of(new Fault(1, 1, "", "too long", remedy)));
   }
 
-  private static Reading bad(List<Fault> faults) {
-    return new Reading(faults, null, false, null);
+  /** Returns the reading of a file of which nothing is known but its faults. */
+  static Reading bad(List<Fault> faults) {
+    return new Reading(faults, /* keyFile= */ null, /* kubernetes= */ false, /* config= */ null);
   }
 }

@@ -57,7 +57,7 @@ final class ConfigReader {
   ConfigFile.Reading read(YamlNode root) {
     Section file = new Section(root, "", "", faults);
     if (!file.readable()) {
-      return new ConfigFile.Reading(faults.inOrder(), null, false, null);
+      return ConfigFile.bad(faults.inOrder());
     }
     String keyFile = file.get(Settings.KEY_FILE).text("a path");
     boolean byFile = file.raw(Settings.KUBERNETES) == null;
@@ -72,7 +72,7 @@ final class ConfigReader {
     InetAddress bind = bind(file, node);
     int port = file.integer(Settings.PORT);
     String cluster = cluster(file);
-    boolean oneNodeCluster = file.isSet(Settings.ONE_NODE_CLUSTER);
+    boolean oneNodeCluster = file.flag(Settings.ONE_NODE_CLUSTER);
     boolean voteOnly = VoterReader.read(file);
     KubernetesSection kubernetes = byFile ? null : kubernetes(file);
     PeersReader peersReader = new PeersReader(new PeersReader.Self(node, bind, port));
@@ -85,17 +85,17 @@ final class ConfigReader {
     List<ServiceSettings> services =
         byFile ? new ServicesReader(nodes, hosts, bgpReader, connections).read(file) : List.of();
     Preference defaults = defaults(file, nodes);
-    boolean damping = failbackDamping(file);
+    boolean damping = readFailbackDamping(file);
     boolean probes = !Boolean.FALSE.equals(file.get(Settings.SERVICE_PROBES).flag());
     FeatureValues features = SettingsFeatures.read(feature -> feature.readFile(file));
     List<InetAddress> witness = witness(file, hosts, services);
-    boolean drain = isDrained(file);
+    boolean drain = readDrain(file);
     Section detecting = file.subsection("detection");
     Detection detection = detection(detecting, byFile);
     checkUniqueObservers(detecting, services, peers.size(), detection.observers());
     Duration settle = file.duration(Settings.SETTLE);
     Duration restartGrace = restartGrace(file);
-    boolean realtime = file.isSet(Settings.REALTIME);
+    boolean realtime = file.flag(Settings.REALTIME);
     SpeakerSettings.Http http = http(file.subsection("http"));
     Fence fence = CommandReader.fence(file, byFile);
     if (faults.count() > 0 || bind == null || keyFile == null) {
@@ -147,17 +147,17 @@ final class ConfigReader {
         file.get(Settings.CLUSTER).name(), Section.defaultOf(Settings.CLUSTER));
   }
 
-  private static boolean isDrained(Section file) {
+  private static boolean readDrain(Section file) {
     Value value = file.get(Settings.DRAIN);
     if (Durations.parse(value.raw()) == null) {
-      return file.isSet(Settings.DRAIN);
+      return file.flag(Settings.DRAIN);
     }
     value.refuse(
         "is not a boolean", "give true or false, or indent a drain time under connections");
     return false;
   }
 
-  private boolean failbackDamping(Section file) {
+  private boolean readFailbackDamping(Section file) {
     Value value = file.get(Settings.FAILBACK_DAMPING, variables, Variables.FAILBACK_DAMPING);
     return Objects.requireNonNullElse(value.flag(), true);
   }
@@ -314,7 +314,7 @@ final class ConfigReader {
         timeout,
         observers,
         unsaid && !byFile,
-        section.isSet(Settings.DETECTION_HOST_PROBE),
+        section.flag(Settings.DETECTION_HOST_PROBE),
         stallGrace(section));
   }
 

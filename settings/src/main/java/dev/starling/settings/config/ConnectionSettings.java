@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param drain zero is off
  */
 public record ConnectionSettings(Duration drain, boolean reset) {
-  public static final ConnectionSettings OFF = new ConnectionSettings(Duration.ZERO, false);
+  public static final ConnectionSettings OFF =
+      new ConnectionSettings(Duration.ZERO, /* reset= */ false);
 
   /** The longest drain. */
   public static final Duration DRAIN_MAX = Duration.ofDays(1);

@@ -12,13 +12,13 @@ public final class ConnectionsReader {
 
   /** The old owner of a Service's IP only forwards to Pods, so nothing urges it to stop. */
   private static final ConnectionSettings BEST_EFFORT =
-      new ConnectionSettings(Duration.ofHours(24), true);
+      new ConnectionSettings(Duration.ofHours(24), /* reset= */ true);
 
   private ConnectionsReader() {}
 
   static ConnectionSettings ofFile(Section file, Variables variables, boolean kubernetes) {
     boolean on = kubernetes && variables.isBestEffort(KEY);
-    return read(file, on ? BEST_EFFORT : ConnectionSettings.OFF, null, variables);
+    return read(file, on ? BEST_EFFORT : ConnectionSettings.OFF, /* obstacle= */ null, variables);
   }
 
   /** Whether the installation's default applies, and neither the file nor a variable says more. */

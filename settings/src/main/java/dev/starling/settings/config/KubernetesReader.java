@@ -41,9 +41,9 @@ final class KubernetesReader {
       }
     }
     Section section = file.subsection(Settings.KUBERNETES);
-    boolean assign = isOn(section.get(AssignTable.ASSIGN, variables, Variables.ASSIGN));
+    boolean assign = readFlag(section.get(AssignTable.ASSIGN, variables, Variables.ASSIGN));
     boolean generateKey =
-        isOn(section.get(AssignTable.GENERATE_KEY, variables, Variables.GENERATE_KEY));
+        readFlag(section.get(AssignTable.GENERATE_KEY, variables, Variables.GENERATE_KEY));
     FeatureValues features =
         SettingsFeatures.read(feature -> feature.readKubernetes(section, variables));
     String own = namespace(section, namespace);
@@ -66,30 +66,30 @@ final class KubernetesReader {
         text(section.get(KubernetesSettings.DRAIN_ANNOTATION)),
         excluded(section.get(KubernetesSettings.EXCLUDE_INTERFACES)),
         pools(section.get(KubernetesSettings.POOLS), routed, assign),
-        section.isSet(KubernetesSettings.STATUS),
-        section.isSet(KubernetesSettings.EVENTS),
+        section.flag(KubernetesSettings.STATUS),
+        section.flag(KubernetesSettings.EVENTS),
         text(section.get(KubernetesSettings.CACHE_FILE)),
         isOff(autoRotate) ? null : autoRotate.duration(),
         assign,
-        externalIps(section, assign),
+        readExternalIps(section, assign),
         generateKey,
-        section.isSet(Settings.AVOID_DEAD_PODS),
-        isOn(ping) || bestEffort.ping(),
+        section.flag(Settings.AVOID_DEAD_PODS),
+        readFlag(ping) || bestEffort.ping(),
         bestEffort,
         features);
   }
 
   private static NodeStates nodeStates(Section section) {
     return new NodeStates(
-        section.isSet(KubernetesSettings.IGNORE_EXCLUDE_LABEL),
-        section.isSet(KubernetesSettings.NOT_READY),
-        section.isSet(KubernetesSettings.OUT_OF_SERVICE),
-        section.isSet(KubernetesSettings.CORDONED),
+        section.flag(KubernetesSettings.IGNORE_EXCLUDE_LABEL),
+        section.flag(KubernetesSettings.NOT_READY),
+        section.flag(KubernetesSettings.OUT_OF_SERVICE),
+        section.flag(KubernetesSettings.CORDONED),
         section.get(KubernetesSettings.CORDONED_LAST).flag());
   }
 
-  private static boolean externalIps(Section section, boolean assign) {
-    boolean allowed = section.isSet(AssignTable.EXTERNAL_IPS);
+  private static boolean readExternalIps(Section section, boolean assign) {
+    boolean allowed = section.flag(AssignTable.EXTERNAL_IPS);
     if (allowed && !assign) {
       section.fault(
           AssignTable.EXTERNAL_IPS,
@@ -118,7 +118,7 @@ final class KubernetesReader {
     return classes.isEmpty() ? List.of(single) : List.copyOf(classes);
   }
 
-  private static boolean isOn(Value value) {
+  private static boolean readFlag(Value value) {
     return Boolean.TRUE.equals(value.flag());
   }
 
@@ -178,8 +178,7 @@ final class KubernetesReader {
     return list.isEmpty()
         ? List.of()
         : list.each(
-            item ->
-                AssignReader.refusesAsManifest(item) ? null : pool(item, names, routed, assign));
+            item -> AssignReader.refuseIfManifest(item) ? null : pool(item, names, routed, assign));
   }
 
   private static Pool pool(Value item, Set<String> names, boolean routed, boolean assign) {

@@ -55,7 +55,7 @@ public final class RedactedSettings {
   public RedactedSettings(byte[] content, List<Fault> faults, Predicate<String> isFile) {
     this.faults = faults;
     this.isFile = isFile;
-    YamlNode root = YamlTree.parse(Encodings.decode(content), false, new Faults());
+    YamlNode root = YamlTree.parse(Encodings.decode(content), /* damaged= */ false, new Faults());
     var style =
         DumpSettings.builder()
             .setDefaultFlowStyle(FlowStyle.BLOCK)

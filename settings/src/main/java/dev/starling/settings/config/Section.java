@@ -47,7 +47,7 @@ public final class Section {
     this.faults = faults;
     if (!(node instanceof Entries entries)) {
       String keys = String.join(", ", known(prefix));
-      if (!isExplained(node)) {
+      if (!explainIfKnown(node)) {
         faults.add(node, path, "is " + node.what(), "give a section with the keys " + keys);
       }
       return;
@@ -78,7 +78,8 @@ public final class Section {
       int dot = key.text().indexOf('.');
       String head = key.text().substring(0, Math.max(0, dot));
       if (dot > 0 && isSection(prefix + head)) {
-        Scalar rest = new Scalar(key.line(), key.column(), key.text().substring(dot + 1), true);
+        Scalar rest =
+            new Scalar(key.line(), key.column(), key.text().substring(dot + 1), /* plain= */ true);
         dotted.computeIfAbsent(head, _ -> new ArrayList<>()).add(new Entry(rest, entry.value()));
       } else if (!prefix.isEmpty() || !key.text().startsWith("x-")) {
         entries.add(entry);
@@ -95,7 +96,7 @@ public final class Section {
 
   private static void addTo(String head, List<Entry> members, List<Entry> file) {
     Scalar first = members.getFirst().key();
-    Scalar key = new Scalar(first.line(), first.column(), head, true);
+    Scalar key = new Scalar(first.line(), first.column(), head, /* plain= */ true);
     List<Entry> all = new ArrayList<>();
     for (int i = 0; i < file.size(); i++) {
       YamlNode value = file.get(i).value();
@@ -166,26 +167,28 @@ public final class Section {
     }
     String origin = "comes from the variable " + variable + ", where ";
     var place = new Value.Place(node, given.path(), origin, faults);
-    return new Value(new Scalar(1, 1, text, false), setting, place);
+    return new Value(new Scalar(1, 1, text, /* plain= */ false), setting, place);
   }
 
+  /** Whether the file gives the setting a value. Unlike {@link #get}, it notes no fault. */
   public boolean has(Setting setting) {
-    return get(setting).isPresent();
+    YamlNode value = raw(setting.name());
+    return value != null && !isUnset(value, setting);
   }
 
-  /** A flag, or else its default. */
-  public boolean isSet(Setting setting) {
+  /** Reads a flag, or else its default. */
+  public boolean flag(Setting setting) {
     Boolean given = get(setting).flag();
     return given == null ? Boolean.parseBoolean(setting.defaultText()) : given;
   }
 
-  /** A number, or else its default. */
+  /** Reads a number, or else its default. */
   public int integer(Setting setting) {
     Integer given = get(setting).integer();
     return given == null ? Integer.parseInt(defaultOf(setting)) : given;
   }
 
-  /** A duration, or else its default. */
+  /** Reads a duration, or else its default. */
   public Duration duration(Setting setting) {
     Duration given = get(setting).duration();
     return given == null ? Objects.requireNonNull(Durations.parse(defaultOf(setting))) : given;
@@ -241,12 +244,13 @@ public final class Section {
    * of kube-vip or a piece of frr.conf may hold a password.
    */
   public @Nullable Section confidential(String key, String example) {
-    return refusesText(raw(key), pathOf(key), example, faults)
+    return refuseIfText(raw(key), pathOf(key), example, faults)
         ? null
         : subsection(key).ifReadable();
   }
 
-  static boolean refusesText(@Nullable YamlNode node, String path, String example, Faults faults) {
+  /** Returns true after it has noted that text stands in the place of a section. */
+  static boolean refuseIfText(@Nullable YamlNode node, String path, String example, Faults faults) {
     if (node instanceof Scalar && !node.isNothing()) {
       faults.add(node, path, "is a single value", "give a section, such as " + example);
       return true;
@@ -274,7 +278,7 @@ public final class Section {
   }
 
   /** Notes a fault if text in the place of a key or a section shows a known mistake. */
-  private boolean isExplained(YamlNode found) {
+  private boolean explainIfKnown(YamlNode found) {
     Cause cause = found instanceof Scalar scalar ? Mistakes.inLine(scalar.text()) : null;
     if (cause != null) {
       faults.add(found, path, found.what() + " has " + cause.what(), cause.remedy());
@@ -288,7 +292,7 @@ public final class Section {
       faults.add(key, path, advice.problem(), advice.remedy());
       return;
     }
-    if (isExplained(key)) {
+    if (explainIfKnown(key)) {
       return;
     }
     String shown = Faults.shown(key.text());

@@ -12,6 +12,6 @@ import org.jspecify.annotations.Nullable;
 public record Surroundings(String node, @Nullable String bind, @Nullable String namespace) {
   /** Those of a host that says its name alone. */
   public static Surroundings named(String node) {
-    return new Surroundings(node, null, null);
+    return new Surroundings(node, /* bind= */ null, /* namespace= */ null);
   }
 }

@@ -57,7 +57,7 @@ public final class Value {
 
   /** Returns a value that does not come from the file. */
   static Value of(String text, Setting setting, Faults faults) {
-    var node = new Scalar(1, 1, text, false);
+    var node = new Scalar(1, 1, text, /* plain= */ false);
     return new Value(node, setting, new Place(node, "", "", faults));
   }
 
@@ -141,7 +141,7 @@ public final class Value {
 
   /** As {@link Section#confidential}, for an element of a list. */
   public @Nullable Section confidential(String example) {
-    return Section.refusesText(node, path(), example, place.faults)
+    return Section.refuseIfText(node, path(), example, place.faults)
         ? null
         : part(Section.orEmpty(node), "").section().ifReadable();
   }
@@ -466,7 +466,8 @@ public final class Value {
         .splitAsStream(scalar.text())
         .filter(part -> !part.isBlank())
         .limit(Settings.MAX_IPS + 1)
-        .<YamlNode>map(part -> new Scalar(scalar.line(), scalar.column(), part.strip(), false))
+        .<YamlNode>map(
+            part -> new Scalar(scalar.line(), scalar.column(), part.strip(), /* plain= */ false))
         .toList();
   }
 

@@ -8,7 +8,7 @@ final class VoterReader {
 
   /** Returns whether this host only votes. */
   static boolean read(Section file) {
-    if (!file.isSet(Settings.VOTE_ONLY)) {
+    if (!file.flag(Settings.VOTE_ONLY)) {
       return false;
     }
     // An empty list is what a template for all hosts leaves on the voter.

@@ -37,13 +37,14 @@ public record Account(
     }
     if (entry != null) {
       boolean own = group == null || group.equals(entry[0]) || group.equals(entry[3]);
-      return new Account(entry[0], entry[2], group == null ? entry[3] : group, entry[5], true, own);
+      return new Account(
+          entry[0], entry[2], group == null ? entry[3] : group, entry[5], /* listed= */ true, own);
     }
     if (group == null) {
       throw new IOException(
           "the user " + user + " is not in /etc/passwd; add it, or give user:group");
     }
-    return new Account(user, user, group, "/", false, false);
+    return new Account(user, user, group, "/", /* listed= */ false, /* ownGroup= */ false);
   }
 
   /** Returns the effective user id of this process. */

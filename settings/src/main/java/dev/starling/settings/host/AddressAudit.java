@@ -46,7 +46,7 @@ public final class AddressAudit {
     List<ServiceIp> ips = config.services().stream().flatMap(it -> it.ips().stream()).toList();
     gateways(ips, gateways, audit.findings);
     audit.vrfDevices();
-    for (ServiceSettings service : services(config, false)) {
+    for (ServiceSettings service : unmanagedServices(config)) {
       audit.unmanaged(service);
     }
     return audit;
@@ -73,7 +73,7 @@ public final class AddressAudit {
       HostNetwork host, SpeakerSettings config, Gateways.Source gateways, boolean asSpeaker)
       throws IOException {
     AddressAudit audit = ofRunning(host, config, gateways);
-    List<ServiceSettings> managed = services(config, true);
+    List<ServiceSettings> managed = managedServices(config);
     boolean denied = asSpeaker && !managed.isEmpty() && !host.mayChange();
     for (ServiceSettings service : managed) {
       service.ips().forEach(ip -> audit.managed(ip, denied));
@@ -81,11 +81,13 @@ public final class AddressAudit {
     return audit;
   }
 
-  /** Returns the managed or the unmanaged services that this node may own. */
-  public static List<ServiceSettings> services(SpeakerSettings config, boolean managed) {
-    return config.ownServices().stream()
-        .filter(service -> (service.address() != AddressMode.NONE) == managed)
-        .toList();
+  /** Returns the services that this node may own, and whose IPs the speaker adds to the host. */
+  static List<ServiceSettings> managedServices(SpeakerSettings config) {
+    return config.ownServices().stream().filter(it -> it.address() != AddressMode.NONE).toList();
+  }
+
+  private static List<ServiceSettings> unmanagedServices(SpeakerSettings config) {
+    return config.ownServices().stream().filter(it -> it.address() == AddressMode.NONE).toList();
   }
 
   private List<String> bindLinks() {

@@ -32,7 +32,9 @@ public record ArpRules(Arp all) {
   public @Nullable String leakAfterRaising(Collection<Device> devices) {
     for (Device each : devices) {
       String leak =
-          leak(new Device(each.index(), each.name(), each.resolves(), raised(each)), true);
+          leak(
+              new Device(each.index(), each.name(), each.resolves(), raised(each)),
+              /* hostScope= */ true);
       if (leak != null) {
         return leak;
       }

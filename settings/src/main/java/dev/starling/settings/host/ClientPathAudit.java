@@ -90,7 +90,8 @@ public final class ClientPathAudit {
    */
   private void kernelArp() throws IOException {
     ArpRules rules = new ArpRules(kernel.network().arpOfAll());
-    List<Device> leaking = used().stream().filter(it -> rules.leak(it, false) != null).toList();
+    List<Device> leaking =
+        used().stream().filter(it -> rules.leak(it, /* hostScope= */ false) != null).toList();
     if (leaking.isEmpty()) {
       return;
     }

@@ -42,7 +42,7 @@ public final class SideEffects {
 
   /** Finds each address for which a link answers ARP only because {@code arp_ignore} is 0. */
   private static List<String> ofArp(SpeakerSettings config, HostSnapshot now, ArpRules rules) {
-    if (AddressAudit.services(config, true).stream()
+    if (AddressAudit.managedServices(config).stream()
         .flatMap(it -> it.ips().stream())
         .allMatch(ServiceIp::isIpv6)) {
       return List.of();

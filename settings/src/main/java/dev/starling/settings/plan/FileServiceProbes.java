@@ -48,7 +48,7 @@ final class FileServiceProbes {
       }
     }
     return config.serviceProbes() && !targets.isEmpty()
-        ? new ServiceProbePlan(true, targets, Map.of())
+        ? new ServiceProbePlan(/* enabled= */ true, targets, Map.of())
         : ServiceProbePlan.NONE;
   }
 

@@ -18,13 +18,13 @@ public final class AssignReader {
   /** Reads one element of {@code kubernetes.pools}. */
   public static PoolOptions options(Section pool) {
     return new PoolOptions(
-        pool.isSet(AssignTable.AUTO_ASSIGN),
-        pool.isSet(AssignTable.AVOID_BUGGY_IPS),
+        pool.flag(AssignTable.AUTO_ASSIGN),
+        pool.flag(AssignTable.AVOID_BUGGY_IPS),
         allocation(pool));
   }
 
-  /** Returns whether an element of the pools is a whole IPAddressPool, and notes that fault. */
-  public static boolean refusesAsManifest(Value pool) {
+  /** Returns true after it has noted that an element of the pools is a whole IPAddressPool. */
+  public static boolean refuseIfManifest(Value pool) {
     boolean manifest =
         pool.node() instanceof YamlNode.Entries map
             && map.entries().stream().anyMatch(entry -> MANIFEST_KEYS.contains(entry.key().text()));

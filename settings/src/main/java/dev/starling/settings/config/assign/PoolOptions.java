@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record PoolOptions(
     boolean autoAssign, boolean avoidBuggyIps, @Nullable ServiceAllocation serviceAllocation) {
-  public static final PoolOptions DEFAULT = new PoolOptions(true, false, null);
+  public static final PoolOptions DEFAULT =
+      new PoolOptions(
+          /* autoAssign= */ true, /* avoidBuggyIps= */ false, /* serviceAllocation= */ null);
 
   /** The Services that may use a pool. No selector has a {@link LabelSelector#fault}. */
   public record ServiceAllocation(

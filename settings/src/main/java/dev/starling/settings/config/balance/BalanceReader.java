@@ -99,7 +99,7 @@ final class BalanceReader implements ServiceFeatureReader {
     return new Balance.Group(
         name,
         ports(section.get(PORTS)),
-        Boolean.TRUE.equals(byClient(section.get(HASH))),
+        Boolean.TRUE.equals(readByClient(section.get(HASH))),
         1,
         weights(section.get(WEIGHTS), known, allowed));
   }
@@ -135,7 +135,7 @@ final class BalanceReader implements ServiceFeatureReader {
   }
 
   /** Whether the value is {@code client}; null if it is absent or wrong. */
-  static @Nullable Boolean byClient(Value hash) {
+  static @Nullable Boolean readByClient(Value hash) {
     String word = hash.choice("flow", "client");
     return word == null ? null : Boolean.valueOf(word.equals("client"));
   }

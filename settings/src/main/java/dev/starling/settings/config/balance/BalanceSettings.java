@@ -39,6 +39,6 @@ public record BalanceSettings(Balance.Group group, boolean impliesAddress, boole
    * refusal} has got the problem.
    */
   public static @Nullable Boolean parseHashesClient(String text, Consumer<String> refusal) {
-    return CommandValues.read(text, BalanceReader.HASH, BalanceReader::byClient, refusal);
+    return CommandValues.read(text, BalanceReader.HASH, BalanceReader::readByClient, refusal);
   }
 }

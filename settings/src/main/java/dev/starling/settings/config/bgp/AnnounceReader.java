@@ -130,7 +130,7 @@ public final class AnnounceReader {
             ways.contains("l2"),
             advertisement,
             ways.contains("static"),
-            fields.isSet(table.ownerOnly()),
+            fields.flag(table.ownerOnly()),
             delivery);
     return service.faultCount() == before ? announce : null;
   }

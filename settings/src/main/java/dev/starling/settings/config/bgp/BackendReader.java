@@ -48,9 +48,9 @@ final class BackendReader {
     String namespace = fields == null ? null : namespace(fields.get(BgpTable.FRR_K8S_NAMESPACE));
     return new FrrSettings(
         FrrSettings.DEFAULT.programs(),
-        null,
-        true,
-        null,
+        /* sockets= */ null,
+        /* external= */ true,
+        /* guardTimeout= */ null,
         namespace == null ? metallbNamespace : namespace);
   }
 

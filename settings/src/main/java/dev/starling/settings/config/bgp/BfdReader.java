@@ -53,9 +53,9 @@ final class BfdReader {
         millis(fields, BgpTable.TRANSMIT_INTERVAL, defaults.transmitMillis()),
         Objects.requireNonNullElse(
             fields.get(BgpTable.MULTIPLIER).integer(), defaults.multiplier()),
-        fields.isSet(BgpTable.ECHO),
+        fields.flag(BgpTable.ECHO),
         millis(fields, BgpTable.ECHO_INTERVAL, defaults.echoMillis()),
-        fields.isSet(BgpTable.PASSIVE),
+        fields.flag(BgpTable.PASSIVE),
         fields.get(BgpTable.MINIMUM_TTL).integer());
   }
 
@@ -72,7 +72,7 @@ final class BfdReader {
     SortedSet<String> nodes = NodeNames.read(fields.get(BgpTable.STATIC_NODES), speakers.names());
     ServiceIp source =
         BgpValues.source(fields.get(BgpTable.STATIC_SOURCE), router, speakers.bind());
-    boolean multihop = fields.isSet(BgpTable.STATIC_MULTIHOP);
+    boolean multihop = fields.flag(BgpTable.STATIC_MULTIHOP);
     if (multihop && !fields.has(BgpTable.STATIC_SOURCE)) {
       fields.fault(
           BgpTable.STATIC_SOURCE,

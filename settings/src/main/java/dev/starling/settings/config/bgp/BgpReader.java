@@ -68,7 +68,7 @@ public final class BgpReader {
             BgpValues.as(fields.get(BgpTable.LOCAL_AS)),
             BgpValues.routerId(fields.get(BgpTable.ROUTER_ID)),
             Objects.requireNonNullElse(fields.get(BgpTable.LISTEN_PORT).integer(), 0),
-            fields.isSet(BgpTable.FAST_WITHDRAWAL),
+            fields.flag(BgpTable.FAST_WITHDRAWAL),
             Objects.requireNonNullElse(
                 BgpValues.duration(fields.get(BgpTable.ANNOUNCE_DELAY)), Duration.ZERO),
             List.of(),

@@ -64,9 +64,9 @@ final class DiscoveryReader {
             annotations,
             defaults(defaults),
             secret(fields),
-            defaults.isSet(ClusterTable.MULTIHOP),
-            defaults.isSet(ClusterTable.GRACEFUL_RESTART),
-            defaults.isSet(ClusterTable.DUAL_STACK),
+            defaults.flag(ClusterTable.MULTIHOP),
+            defaults.flag(ClusterTable.GRACEFUL_RESTART),
+            defaults.flag(ClusterTable.DUAL_STACK),
             BgpValues.bfd(defaults.get(ClusterTable.BFD), profiles));
     BfdReader.refuseEcho(defaults.get(ClusterTable.BFD), entry.bfd(), entry.multihop());
     if (fields.faultCount() > before) {

@@ -25,7 +25,9 @@ public record FrrSettings(
   public static final String SOCKETS_VARIABLE = "STARLING_FRR_SOCKETS";
 
   /** The defaults. */
-  public static final FrrSettings DEFAULT = new FrrSettings("/usr/lib/frr", null, false, null);
+  public static final FrrSettings DEFAULT =
+      new FrrSettings(
+          "/usr/lib/frr", /* sockets= */ null, /* external= */ false, /* guardTimeout= */ null);
 
   /** How long the routes outlive a frozen speaker that has no stall grace. */
   public static final Duration GUARD_TIMEOUT = Duration.ofMillis(500);
@@ -36,7 +38,7 @@ public record FrrSettings(
       @Nullable String sockets,
       boolean external,
       @Nullable Duration guardTimeout) {
-    this(programs, sockets, external, guardTimeout, null);
+    this(programs, sockets, external, guardTimeout, /* frrK8sNamespace= */ null);
   }
 
   public boolean usesFrrK8s() {

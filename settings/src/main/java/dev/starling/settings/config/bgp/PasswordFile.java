@@ -25,13 +25,14 @@ public record PasswordFile(@Nullable Password password, String fault, boolean re
       problem = "it has several lines";
     } else {
       try {
-        return new PasswordFile(new Password(text), "", true);
+        return new PasswordFile(new Password(text), "", /* readable= */ true);
       } catch (IllegalArgumentException e) {
         problem = String.valueOf(e.getMessage());
       }
     }
     String remedy = "write only the password into it: 1 to 80 ASCII characters without a space";
-    return new PasswordFile(null, Faults.shown(name) + ": " + problem + "; " + remedy, true);
+    return new PasswordFile(
+        null, Faults.shown(name) + ": " + problem + "; " + remedy, /* readable= */ true);
   }
 
   /** A name that does not look like a path is not shown, since it may be the password itself. */
@@ -39,7 +40,8 @@ public record PasswordFile(@Nullable Password password, String fault, boolean re
     String shown = name.matches("\\.{0,2}/.*") ? Faults.shown(name) + " " : "";
     String remedy =
         "give a file that holds the password; a relative path starts at the folder of the settings";
-    return new PasswordFile(null, shown + "cannot be read: " + why + "; " + remedy, false);
+    return new PasswordFile(
+        null, shown + "cannot be read: " + why + "; " + remedy, /* readable= */ false);
   }
 
   /** Returns the fault, with the setting that names the file. */

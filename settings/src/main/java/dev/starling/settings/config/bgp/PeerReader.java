@@ -63,9 +63,9 @@ final class PeerReader {
     ServiceIp router = address instanceof PeerAddress.Ip(ServiceIp ip) ? ip : null;
     ServiceIp source = BgpValues.source(fields.get(BgpTable.SOURCE), router, speakers.bind());
     Timers timers = timers(fields);
-    boolean multihop = fields.isSet(BgpTable.MULTIHOP);
-    boolean gracefulRestart = fields.isSet(BgpTable.GRACEFUL_RESTART);
-    boolean dualStack = fields.isSet(BgpTable.DUAL_STACK);
+    boolean multihop = fields.flag(BgpTable.MULTIHOP);
+    boolean gracefulRestart = fields.flag(BgpTable.GRACEFUL_RESTART);
+    boolean dualStack = fields.flag(BgpTable.DUAL_STACK);
     BfdProfile bfd = BgpValues.bfd(fields.get(BgpTable.BFD), profiles);
     BfdReader.refuseEcho(fields.get(BgpTable.BFD), bfd, multihop);
     if (address instanceof PeerAddress.Link && (multihop || source != null)) {

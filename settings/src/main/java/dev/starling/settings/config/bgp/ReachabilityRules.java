@@ -96,8 +96,8 @@ public final class ReachabilityRules {
           "compare the service's nodes and bgp.peers with the nodes of the peers");
       return;
     }
-    boolean ipv4 = peers.stream().anyMatch(peer -> peer.carries(false));
-    boolean ipv6 = peers.stream().anyMatch(peer -> peer.carries(true));
+    boolean ipv4 = peers.stream().anyMatch(peer -> peer.carries(/* ipv6= */ false));
+    boolean ipv6 = peers.stream().anyMatch(peer -> peer.carries(/* ipv6= */ true));
     List<ServiceIp> left =
         service.ips().stream().filter(ip -> ip.isIpv6() ? !ipv6 : !ipv4).toList();
     // With another way to reach the other family, "starling check" only warns.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Check(String name, Test test, ServiceHealth onFailure, int weight, boolean standby) {
   /** A check of the node's health. */
   public Check(String name, Test test, ServiceHealth onFailure, int weight) {
-    this(name, test, onFailure, weight, false);
+    this(name, test, onFailure, weight, /* standby= */ false);
   }
 
   /** A check that has no weight. */
@@ -28,7 +28,7 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
 
   /** Returns a check with {@code when: standby}. */
   static Check ofStandby(String name, Test test) {
-    return new Check(name, test, ServiceHealth.HEALTHY, 0, true);
+    return new Check(name, test, ServiceHealth.HEALTHY, /* weight= */ 0, /* standby= */ true);
   }
 
   /** Returns what a failure costs the node. */
@@ -50,7 +50,7 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
       boolean role) {
     /** A test that every node runs. */
     public Test(CheckProbe probe, Duration interval, Duration timeout, Thresholds thresholds) {
-      this(probe, interval, timeout, thresholds, null, false);
+      this(probe, interval, timeout, thresholds, /* owner= */ null, /* role= */ false);
     }
 
     /** Returns how long a passing test may take to notice that the application has died. */

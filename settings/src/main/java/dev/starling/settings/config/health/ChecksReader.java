@@ -76,7 +76,7 @@ public final class ChecksReader {
       fields.refuse(HealthSettings.WEIGHT, "has no effect with onFailure: exclude", "remove it");
     }
     Check.Owner owner = owner(fields, when, service);
-    boolean role = isRole(fields, probe);
+    boolean role = readRole(fields, probe);
     String given = fields.get(HealthSettings.NAME).label();
     if (given != null && !names.add(given)) {
       fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
@@ -104,7 +104,7 @@ public final class ChecksReader {
     }
   }
 
-  private static boolean isRole(Section fields, @Nullable CheckProbe probe) {
+  private static boolean readRole(Section fields, @Nullable CheckProbe probe) {
     if (!Boolean.TRUE.equals(fields.get(HealthSettings.ROLE).flag())) {
       return false;
     }

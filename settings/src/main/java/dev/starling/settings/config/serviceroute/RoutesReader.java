@@ -91,7 +91,7 @@ final class RoutesReader implements ServiceFeatureReader {
           "needs a managed address, because the routes expire with it",
           "give the service address: owner");
     }
-    if (ips.size() > 1 && !service.isSet(Settings.SERVICE_TOGETHER)) {
+    if (ips.size() > 1 && !service.flag(Settings.SERVICE_TOGETHER)) {
       list.fault(
           "needs one owner, but the service's IPs may have several",
           "give the service together: true");
@@ -112,7 +112,7 @@ final class RoutesReader implements ServiceFeatureReader {
     Subnet to = destination(fields.get(TO), via != null ? via : source, ips);
     Long metric = fields.get(METRIC).number();
     long table = Objects.requireNonNullElse(table(fields.get(TABLE)), ServiceRoute.MAIN_TABLE);
-    boolean onLink = fields.isSet(ON_LINK);
+    boolean onLink = fields.flag(ON_LINK);
     if (to == null || fields.faultCount() > before) {
       return null;
     }

@@ -207,7 +207,7 @@ public final class YamlTree {
       throw new NotUsable(at, "a key has " + Mistakes.TEMPLATE.what(), Mistakes.TEMPLATE.remedy());
     }
     String text = "{{ " + inner.entries().getFirst().key().text() + " }}";
-    return new Scalar(line(start), column(start), text, false);
+    return new Scalar(line(start), column(start), text, /* plain= */ false);
   }
 
   private static boolean isFlow(Event event) {
