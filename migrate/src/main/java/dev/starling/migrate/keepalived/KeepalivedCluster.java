@@ -17,18 +17,41 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The hosts and their addresses, as far as the files tell them. */
+/**
+ * Works out the list {@code peers} from the hosts' keepalived files: which hosts exist, and one
+ * address for each.
+ *
+ * <p>Starling needs that list, because it defines the quorum and tells each speaker its own
+ * address. keepalived has none. A file may name its own host's address ({@code unicast_src_ip}) and
+ * the other hosts' addresses ({@code unicast_peer}), but never says which host has which, and with
+ * multicast VRRP it often names no address at all.
+ *
+ * <p>Suppose that the user gives the files of n1 and n2. The file of n1 lists the peers 10.0.0.2
+ * and 10.0.0.3, and that of n2 lists 10.0.0.1 and 10.0.0.3. A host does not list itself, so n1 is
+ * 10.0.0.1 and n2 is 10.0.0.2. Both list 10.0.0.3, which must be a third host whose file is
+ * missing. Without that host, the converted settings would describe a pair, with the wrong quorum.
+ *
+ * <p>A host whose address does not follow from the files gets none, and {@link SettingsWriter}
+ * writes a placeholder for the user to fill in. The cases are in {@code
+ * ConversionTest.theHostsAddressesComeFromTheUnicastSettings}.
+ */
 final class KeepalivedCluster {
   private final List<KeepalivedHost> hosts;
   private final ImportReport report;
+
+  /** The address of each host in {@code peers}, by the host's number, as far as it is known. */
   private final Map<Integer, ServiceIp> addresses = new HashMap<>();
+
+  /** The virtual addresses. They move between the hosts, so none can be a host's own. */
   private final Set<ServiceIp> vips = new HashSet<>();
 
   /** Addresses from {@code unicast_peer} that belong to one of several hosts without an address. */
   private final Set<ServiceIp> candidates = new LinkedHashSet<>();
 
+  /** The family of {@code peers}, in which all addresses must have the same one. */
   private final boolean ipv6;
 
+  /** Finds the hosts and their addresses, and adds to the report each address that is left over. */
   KeepalivedCluster(List<KeepalivedHost> withFiles, ImportReport report) {
     this.hosts = new ArrayList<>(withFiles);
     this.report = report;
@@ -36,7 +59,8 @@ final class KeepalivedCluster {
     all.forEach(
         instance ->
             instance.vips().stream().map(Vip::ip).filter(Objects::nonNull).forEach(vips::add));
-    // Instances may talk on several networks. The speakers use that of the best-described one.
+    // A host's instances may talk on several networks, but its speaker has one address. So take the
+    // instance that names the most addresses, and on each host the instance that is most like it.
     Instance lead =
         Collections.max(
             all, Comparator.comparingInt(i -> i.peers().size() + (i.source() == null ? 0 : 1)));
@@ -53,6 +77,7 @@ final class KeepalivedCluster {
             .anyMatch(ServiceIp::isIpv6);
     chosen.forEach((number, instance) -> assign(number, instance.source()));
     readPeers(chosen);
+    // keepalived on a single host makes no sense, so one file implies at least one more host.
     if (hosts.size() == 1) {
       addHost("The other host. Add an entry for each further one.", null);
     }
@@ -80,10 +105,16 @@ final class KeepalivedCluster {
         .orElse(null);
   }
 
+  /** Returns the addresses of {@code unicast_peer} that no host has got, as a hint for the user. */
   Set<ServiceIp> candidates() {
     return candidates;
   }
 
+  /**
+   * Scores how likely {@code instance} is its host's counterpart of {@code lead}. Each sign
+   * outweighs all later ones: the same block of a file, a common address, the router id, and the
+   * name.
+   */
   private static int likeness(Instance instance, Instance lead) {
     boolean sameNetwork = named(instance).anyMatch(ip -> named(lead).anyMatch(ip::equals));
     return (instance.block().equals(lead.block()) ? 8 : 0)
@@ -100,6 +131,7 @@ final class KeepalivedCluster {
     return instance.peers().stream().map(Peer::address).filter(Objects::nonNull).toList();
   }
 
+  /** Whether a host can get this address: it has the right family, and is not virtual or taken. */
   boolean isFree(ServiceIp ip) {
     return ip.isIpv6() == ipv6 && !vips.contains(ip) && !addresses.containsValue(ip);
   }
@@ -111,12 +143,19 @@ final class KeepalivedCluster {
     }
   }
 
+  /**
+   * Deduces addresses and further hosts from {@code unicast_peer}.
+   *
+   * @param chosen the instance that stands for each host, by the host's number
+   */
   private void readPeers(Map<Integer, Instance> chosen) {
     chosen.values().forEach(i -> peersOf(i).stream().filter(this::isFree).forEach(candidates::add));
     if (candidates.size() > Budget.HOSTS) {
-      throw new ImportException("the files name more than " + Budget.HOSTS + " hosts", false);
+      throw new ImportException(
+          "the files name more than " + Budget.HOSTS + " hosts", /* unreadable= */ false);
     }
-    // A host is the one peer that only the others list.
+    // A host does not list itself. So if the other files name exactly one address that its own list
+    // lacks, that address is its own. A host without a list, as with multicast, proves nothing.
     Map<Integer, Instance> open = new TreeMap<>(chosen);
     open.keySet().removeAll(addresses.keySet());
     open.forEach(
@@ -129,10 +168,13 @@ final class KeepalivedCluster {
         });
     open.keySet().removeAll(addresses.keySet());
     candidates.removeAll(addresses.values());
-    // Files that share one list of all hosts name their own hosts too.
+    // n1 and n2 may both list 10.0.0.1 and 10.0.0.2, from one template. Those are their own
+    // addresses, in an unknown order. The loop below would take them for two further hosts.
     if (open.size() > 1 && candidates.size() == open.size()) {
       return;
     }
+    // An address that all hosts without one list as a peer is none of theirs, so it is a new
+    // host's.
     for (ServiceIp ip : List.copyOf(candidates)) {
       if (open.values().stream().allMatch(instance -> peersOf(instance).contains(ip))) {
         candidates.remove(ip);
@@ -146,6 +188,10 @@ final class KeepalivedCluster {
     assign(hosts.size(), address);
   }
 
+  /**
+   * Reports each address of an instance that is not in {@code peers}. It may belong to a second
+   * network, or to a host that the rules above have missed; only the user can tell.
+   */
   private void reportUnused(Instance instance) {
     String why = " is not in peers, which has one address of its own for each host; check the list";
     ServiceIp source = instance.source();
