@@ -22,6 +22,7 @@ import dev.starling.frr.state.FrrState;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Hooks;
+import dev.starling.settings.config.provider.ProviderSettings;
 import dev.starling.settings.plan.FilePlan;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.apps.health.CheckState;
@@ -214,7 +215,7 @@ final class MixedHost {
     configureCommands();
     cluster.start(index);
     SimNode node = node();
-    cluster.step(node, FilePlan.routeCommands(file));
+    cluster.step(node, ProviderSettings.routeCommands(file));
     cluster.step(node, new Event.DampingConfigured(file.failbackDamping()));
     if (settings.connections()) {
       // The first survey of the kernel may end after the join.
@@ -389,7 +390,7 @@ final class MixedHost {
         node,
         () -> {
           configureCommands();
-          cluster.step(node, FilePlan.routeCommands(file));
+          cluster.step(node, ProviderSettings.routeCommands(file));
           cluster.step(node, plan());
         });
   }

@@ -9,7 +9,7 @@ import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.core.health.Mandate;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.plan.FilePlan;
+import dev.starling.settings.config.provider.ProviderSettings;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.DaemonAwareStates;
 import dev.starling.speaker.apps.hooks.HookRunner;
@@ -79,7 +79,7 @@ final class Applications {
 
   /** Posts the settings that the core must have before their plan. */
   void beforePlan(SpeakerSettings next) {
-    queue.post(FilePlan.routeCommands(next));
+    queue.post(ProviderSettings.routeCommands(next));
     primaries.configure(next);
   }
 
@@ -107,7 +107,7 @@ final class Applications {
   /** Returns how long the drain of a stop may wait for demotions, and then for a provider. */
   synchronized Duration handoverLimit() {
     return HookRunner.demotionLimit(config)
-        .plus(ProviderRoutes.stopLimit(FilePlan.routeCommands(config).commands().values()));
+        .plus(ProviderRoutes.stopLimit(ProviderSettings.routeCommands(config).commands().values()));
   }
 
   /** Enables the commands, once the speaker has its port and a view. */

@@ -66,6 +66,9 @@ public interface SettingsFeature {
     return false;
   }
 
+  /** Adds its part to the plan of a plain host. */
+  default void addToPlan(SpeakerSettings config, PlanAdditions plan) {}
+
   /** Returns the TCP ports that a service's clients use, or null if its settings do not say. */
   default @Nullable List<Integer> clientPorts(ServiceSettings service) {
     return null;

@@ -5,19 +5,12 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.announce.provider.ProviderConfigured;
-import dev.starling.core.announce.provider.RouteCommand;
-import dev.starling.core.announce.serviceroute.ServiceRoute;
-import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
-import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
-import dev.starling.core.ownership.spread.SpreadPlan;
-import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.BgpSettings;
@@ -28,17 +21,12 @@ import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConnectionSettings;
 import dev.starling.settings.config.ExternalDelivery;
+import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.balance.BalanceSettings;
 import dev.starling.settings.config.bgp.Announce;
-import dev.starling.settings.config.gateway.GatewaySettings;
 import dev.starling.settings.config.health.Check;
 import dev.starling.settings.config.health.Fence;
-import dev.starling.settings.config.health.Program;
-import dev.starling.settings.config.provider.ProviderSettings;
-import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
-import dev.starling.settings.config.spread.SpreadSettings;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,14 +67,14 @@ public final class FilePlan {
             .toList();
     Map<ServiceIp, SortedSet<String>> ipLinks = new HashMap<>();
     Map<ServiceIp, Integer> cardPrefixes = new HashMap<>();
-    Map<ServiceIp, ServiceIp> gateways = new HashMap<>();
+
     for (ServiceSettings service : config.services()) {
       if (!service.ipInterfaces().isEmpty()) {
         service.ips().forEach(ip -> ipLinks.put(ip, links(service, ip)));
       }
       cardPrefixes.putAll(service.cardPrefixes());
-      gateways.putAll(GatewaySettings.of(service));
     }
+    PlanAdditions features = PlanAdditions.of(config);
     var policy =
         new LinkPolicy(
             config.node(),
@@ -97,7 +85,7 @@ public final class FilePlan {
             /* reservesHostAddresses= */ false,
             ipLinks,
             cardPrefixes,
-            gateways,
+            features.replyRouters(),
             config.services().stream()
                 .filter(service -> service.hooks().onClaim() != null)
                 .map(ServiceSettings::name)
@@ -112,40 +100,10 @@ public final class FilePlan {
         placement(config),
         addresses(config),
         bgp(config, before),
-        connections(config),
+        connections(config, features),
         HashOrders.NONE,
         FileServiceProbes.of(config),
-        FeatureValues.NONE
-            .with(new ServiceRoutePlan(routes(config)))
-            .with(new SpreadPlan(SpreadSettings.isEven(config))));
-  }
-
-  private static List<ServiceRoute> routes(SpeakerSettings config) {
-    List<ServiceRoute> given =
-        config.services().stream()
-            .flatMap(service -> ServiceRouteSettings.of(service).stream())
-            .toList();
-    Set<ServiceRoute.Key> keys = given.stream().map(ServiceRoute::key).collect(Collectors.toSet());
-    return given.stream()
-        .flatMap(
-            route ->
-                route.inKernel().filter(part -> part.equals(route) || !keys.contains(part.key())))
-        .toList();
-  }
-
-  /** Returns the command of each IP that a provider routes. */
-  public static ProviderConfigured routeCommands(SpeakerSettings config) {
-    Map<ServiceIp, RouteCommand> commands = new HashMap<>();
-    for (ServiceSettings service : config.services()) {
-      Program program = ProviderSettings.command(service);
-      if (program != null) {
-        var command =
-            new RouteCommand(
-                service.name(), program.argv(), program.user(), service.hooks().timeout());
-        service.ips().forEach(ip -> commands.put(ip, command));
-      }
-    }
-    return new ProviderConfigured(commands);
+        features.values());
   }
 
   /** Returns what the services with a primary need to know beside the plan. */
@@ -156,16 +114,19 @@ public final class FilePlan {
     return new PrimaryReport.Configured(peers, fence == null ? 0 : fence.timeout().toNanos());
   }
 
-  private static Map<ServiceIp, ConnectionRule> connections(SpeakerSettings config) {
+  private static Map<ServiceIp, ConnectionRule> connections(
+      SpeakerSettings config, PlanAdditions features) {
     Map<ServiceIp, ConnectionRule> rules = new HashMap<>();
     for (ServiceSettings service : config.services()) {
       ConnectionSettings kept = service.connections();
       if (kept.isOn()) {
-        BalanceSettings shares = BalanceSettings.of(service);
-        Balance balance = shares == null ? null : new Balance(List.of(shares.group()));
         var rule =
             new ConnectionRule(
-                service.name(), kept.drain(), kept.reset(), /* hasBackend= */ true, balance);
+                service.name(),
+                kept.drain(),
+                kept.reset(),
+                /* hasBackend= */ true,
+                features.activeActiveOf(service));
         service.ips().forEach(ip -> rules.put(ip, rule));
       }
     }

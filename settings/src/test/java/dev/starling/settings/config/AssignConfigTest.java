@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class AssignConfigTest {
+public class AssignConfigTest {
   static final String FULL =
       """
       keyFile: key
@@ -251,7 +251,7 @@ class AssignConfigTest {
                     .contains(fault));
   }
 
-  static List<String> faults(String yaml, Map<String, String> environment) {
+  public static List<String> faults(String yaml, Map<String, String> environment) {
     return read(yaml, environment).faults().stream().map(fault -> fault.text("f")).toList();
   }
 
@@ -260,7 +260,7 @@ class AssignConfigTest {
     return ConfigFile.read(yaml.getBytes(UTF_8), host, null, new Variables(environment));
   }
 
-  static SpeakerSettings good(String yaml, Map<String, String> environment) {
+  public static SpeakerSettings good(String yaml, Map<String, String> environment) {
     ConfigFile.Reading reading = read(yaml, environment);
     assertThat(reading.faults()).isEmpty();
     return requireNonNull(reading.config());

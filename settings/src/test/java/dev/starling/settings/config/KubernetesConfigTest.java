@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,15 @@ class KubernetesConfigTest {
   };
   private static final Surroundings POD =
       new Surroundings("node-a", "192.0.2.11", "starling-system");
+
+  static final String PODS = "{keyFile: key, kubernetes: {avoidDeadPods: false, ping: false}}";
+
+  @Test
+  void avoidanceAndPingCanBeTurnedOff() {
+    assertThat(AssignConfigTest.good(PODS, Map.of(Variables.PING, "true")).kubernetes())
+        .returns(false, KubernetesSection::avoidDeadPods)
+        .returns(false, KubernetesSection::ping);
+  }
 
   @Test
   void oneFileServesEveryNode() {

@@ -6,7 +6,6 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
-import dev.starling.core.ownership.spread.SpreadPlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
@@ -33,7 +32,6 @@ class PlacementConfigTest {
           + """
           prefer: [n2]
           failback: never
-          spread: even
           services:
           - name: web
             ips: [192.0.2.81, 192.0.2.80]
@@ -56,7 +54,6 @@ class PlacementConfigTest {
             new PlacementRules(
                 new Preference(List.of("n2"), Preference.NEVER),
                 new TreeMap<>(Map.of("web", web))));
-    assertThat(SpreadPlan.isEven(FilePlan.of(Configs.extended(FULL)))).isTrue();
   }
 
   @ParameterizedTest

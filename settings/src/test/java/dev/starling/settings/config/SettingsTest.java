@@ -69,31 +69,26 @@ class SettingsTest {
   }
 
   @Test
-  void everySettingIsInTheFullFile() {
+  void everySharedSettingIsInTheFullFile() {
+    List<Setting> ofFeatures = SettingsFeatures.tableEdits().addedRows().toList();
     for (Setting setting : Settings.ALL) {
       String name = setting.name();
-      // The one that rules peers out.
-      if (!name.equals("oneNodeCluster")) {
+      // oneNodeCluster rules peers out, and each feature's own test checks its rows.
+      if (!name.equals("oneNodeCluster") && !ofFeatures.contains(setting)) {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
                 ? KubernetesConfigTest.FULL
+                    + KubernetesConfigTest.PODS
                     + ClusterBgpConfigTest.FULL
                     + AssignConfigTest.FULL
-                    + DeadNodeModeTest.FULL
-                    + GatewayConfigTest.POOL
-                    + BalanceConfigTest.KUBERNETES
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + ChecksConfigTest.ROLE
                     + FenceConfigTest.FENCED
                     + VoterConfigTest.VOTER
-                    + ProviderConfigTest.FULL
                     + PlacementConfigTest.FULL
                     + ConnectionsConfigTest.FULL
-                    + BalanceConfigTest.FULL
-                    + RoutesConfigTest.FULL
                     + ProbePortsTest.SERVICE
-                    + GatewayConfigTest.SERVICE
                     + BackendConfigTest.FULL
                     + BgpConfigTest.FULL
                     + ClusterBgpConfigTest.FULL;

@@ -3,6 +3,7 @@ package dev.starling.settings.config.balance;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.step.time.Durations;
 import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.ServiceFeatureReader;
 import dev.starling.settings.config.ServiceSettings;
@@ -10,6 +11,7 @@ import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
 import dev.starling.settings.config.SettingsFeature;
 import dev.starling.settings.config.SettingsTable;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.TableEdits;
 import dev.starling.settings.config.Variables;
 import java.util.List;
@@ -60,6 +62,16 @@ public final class BalanceSettingsFeature implements SettingsFeature {
   public Record readKubernetes(Section section, Variables variables) {
     Boolean given = section.get(BALANCE_LOCAL, variables).flag();
     return new BalanceSettings.OfCluster(Boolean.TRUE.equals(given));
+  }
+
+  @Override
+  public void addToPlan(SpeakerSettings config, PlanAdditions plan) {
+    for (ServiceSettings service : config.services()) {
+      BalanceSettings balance = BalanceSettings.of(service);
+      if (balance != null) {
+        plan.serveActiveActive(service, new Balance(List.of(balance.group())));
+      }
+    }
   }
 
   @Override

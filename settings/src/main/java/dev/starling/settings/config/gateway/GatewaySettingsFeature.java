@@ -1,11 +1,13 @@
 package dev.starling.settings.config.gateway;
 
+import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.ServiceFeatureReader;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
 import dev.starling.settings.config.SettingsFeature;
 import dev.starling.settings.config.SettingsTable;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.TableEdits;
 import java.util.List;
 
@@ -35,6 +37,11 @@ public final class GatewaySettingsFeature implements SettingsFeature {
   @Override
   public GatewaySettings readPool(Section pool, List<String> addresses) {
     return new GatewaySettings(GatewayReader.ofPool(pool.get(POOL_GATEWAY), addresses));
+  }
+
+  @Override
+  public void addToPlan(SpeakerSettings config, PlanAdditions plan) {
+    config.services().forEach(service -> plan.replyVia(GatewaySettings.of(service)));
   }
 
   @Override

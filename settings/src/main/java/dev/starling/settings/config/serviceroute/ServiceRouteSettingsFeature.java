@@ -1,23 +1,33 @@
 package dev.starling.settings.config.serviceroute;
 
 import dev.starling.core.announce.serviceroute.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.RouteLookup;
 import dev.starling.settings.config.ServiceFeatureReader;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SettingsFeature;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.TableEdits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Adds {@code routes} to the services of plain hosts. */
 public final class ServiceRouteSettingsFeature implements SettingsFeature {
   @Override
   public void editTable(TableEdits table) {
     table.addAfter("services[].connections.reset", RoutesReader.ALL);
+  }
+
+  @Override
+  public void addToPlan(SpeakerSettings config, PlanAdditions plan) {
+    plan.add(new ServiceRoutePlan(routes(config)));
   }
 
   @Override
@@ -32,6 +42,19 @@ public final class ServiceRouteSettingsFeature implements SettingsFeature {
       diversion(route, routes).ifPresent(warnings::add);
     }
     return warnings;
+  }
+
+  private static List<ServiceRoute> routes(SpeakerSettings config) {
+    List<ServiceRoute> given =
+        config.services().stream()
+            .flatMap(service -> ServiceRouteSettings.of(service).stream())
+            .toList();
+    Set<ServiceRoute.Key> keys = given.stream().map(ServiceRoute::key).collect(Collectors.toSet());
+    return given.stream()
+        .flatMap(
+            route ->
+                route.inKernel().filter(part -> part.equals(route) || !keys.contains(part.key())))
+        .toList();
   }
 
   /** Finds a route that takes its destination from another link, such as a tunnel. */

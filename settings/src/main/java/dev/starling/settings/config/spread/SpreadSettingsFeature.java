@@ -1,9 +1,12 @@
 package dev.starling.settings.config.spread;
 
+import dev.starling.core.ownership.spread.SpreadPlan;
+import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.SettingsFeature;
 import dev.starling.settings.config.SettingsTable;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.TableEdits;
 
 /** Adds {@code spread} to the top of the file. */
@@ -24,5 +27,10 @@ public final class SpreadSettingsFeature implements SettingsFeature {
   @Override
   public SpreadSettings readFile(Section file) {
     return new SpreadSettings("even".equals(file.get(SPREAD).choice("hash", "even")));
+  }
+
+  @Override
+  public void addToPlan(SpeakerSettings config, PlanAdditions plan) {
+    plan.add(new SpreadPlan(SpreadSettings.isEven(config)));
   }
 }

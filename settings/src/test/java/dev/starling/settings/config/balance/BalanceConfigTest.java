@@ -1,4 +1,4 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,14 @@ import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.settings.Configs;
-import dev.starling.settings.config.balance.BalanceSettings;
+import dev.starling.settings.config.AssignConfigTest;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.ConnectionSettings;
+import dev.starling.settings.config.FeatureRows;
+import dev.starling.settings.config.RestartKeys;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.Surroundings;
 import dev.starling.settings.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -216,5 +223,10 @@ class BalanceConfigTest {
   /** Semicolons separate the lines that the service gets. */
   private static String file(String own) {
     return Configs.THREE + own.replace("; ", "\n").indent(4);
+  }
+
+  @Test
+  void everySettingIsInTheFullFile() {
+    FeatureRows.assertAllUsed(new BalanceSettingsFeature(), FULL + KUBERNETES);
   }
 }

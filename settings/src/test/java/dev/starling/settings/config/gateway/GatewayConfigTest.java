@@ -1,7 +1,10 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.FeatureRows;
+import dev.starling.settings.config.Surroundings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,5 +40,10 @@ class GatewayConfigTest {
   @Test
   void aPoolMustNotContainItsGateway() {
     assertThat(parse(POOL.formatted("10.2.0.81")).toString()).contains("is an IP of this pool");
+  }
+
+  @Test
+  void everySettingIsInTheFullFile() {
+    FeatureRows.assertAllUsed(new GatewaySettingsFeature(), SERVICE + POOL);
   }
 }

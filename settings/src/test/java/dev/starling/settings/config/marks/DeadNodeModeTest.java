@@ -1,17 +1,15 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.marks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.settings.config.marks.DeadNodeMode;
-import dev.starling.settings.config.marks.MarkSettings;
+import dev.starling.settings.config.AssignConfigTest;
+import dev.starling.settings.config.FeatureRows;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DeadNodeModeTest {
   static final String FULL =
-      file(
-          "deadNodes: log, deadNodesAllServices: false,"
-              + " deadNodesBackends: false, avoidDeadPods: false, ping: false");
+      file("deadNodes: log, deadNodesAllServices: false," + " deadNodesBackends: false");
 
   @Test
   void theFileOverridesTheVariableWhichOverridesTheDefault() {
@@ -58,5 +56,10 @@ class DeadNodeModeTest {
 
   private static String file(String setting) {
     return "keyFile: key\nkubernetes: {" + setting + "}";
+  }
+
+  @Test
+  void everySettingIsInTheFullFile() {
+    FeatureRows.assertAllUsed(new MarkSettingsFeature(), FULL);
   }
 }

@@ -1,11 +1,15 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.settings.ServiceFiles;
-import dev.starling.settings.plan.FilePlan;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.FeatureRows;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.Surroundings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +34,7 @@ class ProviderConfigTest {
     assertThat(service.address()).isEqualTo(AddressMode.OWNER);
     assertThat(service.connections().isOn()).isFalse();
     assertThat(config.bgp().enabled()).isFalse();
-    assertThat(FilePlan.routeCommands(config).commands().values())
+    assertThat(ProviderSettings.routeCommands(config).commands().values())
         .containsExactly(
             new RouteCommand("web", List.of("/bin/route", "x"), null, Duration.ofMinutes(2)));
   }
@@ -74,5 +78,10 @@ class ProviderConfigTest {
 
   private static ConfigFile.Reading read(String text) {
     return ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("n1"));
+  }
+
+  @Test
+  void everySettingIsInTheFullFile() {
+    FeatureRows.assertAllUsed(new ProviderSettingsFeature(), FULL);
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.serviceroute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,9 @@ import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
 import dev.starling.settings.Configs;
 import dev.starling.settings.ServiceFiles;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.FeatureRows;
+import dev.starling.settings.config.Surroundings;
 import dev.starling.settings.plan.FilePlan;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -144,5 +147,10 @@ class RoutesConfigTest {
         .singleElement()
         .asString()
         .contains("at most 256");
+  }
+
+  @Test
+  void everySettingIsInTheFullFile() {
+    FeatureRows.assertAllUsed(new ServiceRouteSettingsFeature(), FULL);
   }
 }
