@@ -3,13 +3,11 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
-import dev.starling.chaos.history.judge.Round;
 import dev.starling.chaos.history.stage.LabFaults;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
-import dev.starling.histories.script.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -124,40 +122,28 @@ class KeyChaosIT extends ChaosCase {
 
   @ParameterizedTest
   @EnumSource(names = {"CRASH", "SPLIT"})
-  void theKeyMayChangeBesideAFailure(Kind failure) {
+  void theKeyMayChangeBesideAFailure(Failure failure) {
     changeBeside(failure);
   }
 
   @ParameterizedTest
   @EnumSource(
-      names = {
-        "POWER",
-        "LINK",
-        "MUTE",
-        "DEAF",
-        "DRAIN",
-        "RELOADS",
-        "PART",
-        "DUPLICATES",
-        "STALL",
-        "CABLE",
-        "LOSS",
-        "STOP"
-      })
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"CRASH", "SPLIT"})
   @Tag("long")
-  void theKeyMayChangeBesideAnyFailure(Kind failure) {
+  void theKeyMayChangeBesideAnyFailure(Failure failure) {
     changeBeside(failure);
   }
 
   /** The owner is one of those that get the new key late. */
-  private void changeBeside(Kind failure) {
-    var faults = new LabFaults(lab.network(), lab.files(), lab::speaker);
+  private void changeBeside(Failure failure) {
+
     String next = SpeakerFiles.newKey();
     Watch watch = Watch.start(lab);
     keys.give(nodes.subList(0, 2), next);
-    LabFaults.Begun fault = faults.begin(failure, struckBy(failure));
+    LabFaults.Begun fault = failure.begin(lab, owner);
     List<String> late = new ArrayList<>(nodes.subList(2, 5));
-    if (Set.of(Kind.CRASH, Kind.POWER, Kind.STOP, Kind.STALL).contains(failure)) {
+    if (Set.of(Failure.CRASH, Failure.POWER, Failure.STOP, Failure.STALL).contains(failure)) {
       // It reads the file when it is back.
       late.remove(owner);
       lab.files().giveKeys(owner, List.of(next));
@@ -165,7 +151,8 @@ class KeyChaosIT extends ChaosCase {
     keys.give(late, next);
     switch (failure) {
       case CRASH, POWER, STOP, STALL, CABLE, LINK, MUTE, DEAF, SPLIT -> {
-        Steadiness.await(lab, Expected.of(others(struckBy(failure).toArray(String[]::new))));
+        Steadiness.await(
+            lab, Expected.of(others(failure.struck(lab, owner).toArray(String[]::new))));
         watch.clientEndsAt(heir);
       }
       default -> Patience.pause(FAILURE_MILLIS);
@@ -174,17 +161,7 @@ class KeyChaosIT extends ChaosCase {
     Steadiness.await(lab);
     keys.awaitOne();
 
-    (Round.overlapMillis(failure) > 0 ? watch.briefOverlap() : watch.oneOwner())
-        .clientEndsAt(owner);
-  }
-
-  private List<String> struckBy(Kind failure) {
-    return switch (failure) {
-      case SPLIT -> Injector.minority(lab.plan());
-      case PART -> List.of(owner, heir);
-      case LOSS, DUPLICATES -> nodes;
-      default -> List.of(owner);
-    };
+    (failure.mayOverlap() ? watch.briefOverlap() : watch.oneOwner()).clientEndsAt(owner);
   }
 
   private void restartWith(String node, List<String> texts) {

@@ -2,7 +2,7 @@ package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.Episode;
 import dev.starling.chaos.history.judge.Sample;
-import dev.starling.chaos.history.stage.Cluster;
+import dev.starling.chaos.history.stage.Stage;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/** Plays the steps of a history on a cluster, and records when they ran. */
+/** Plays the steps of a history on a stage, and records when they ran. */
 final class Director {
   private static final int FAULTS_AT_ONCE = 2;
 
@@ -29,14 +29,14 @@ final class Director {
   /** Without it two short faults of one target would add up to a long one. */
   private static final long RESPITE_MILLIS = 500;
 
-  private final Cluster cluster;
+  private final Stage stage;
   private final Stopwatch clock;
   private final Set<String> busy = ConcurrentHashMap.newKeySet();
   private final List<Episode> episodes = new CopyOnWriteArrayList<>();
   private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
 
-  Director(Cluster cluster, Stopwatch clock) {
-    this.cluster = cluster;
+  Director(Stage stage, Stopwatch clock) {
+    this.stage = stage;
     this.clock = clock;
   }
 
@@ -81,7 +81,7 @@ final class Director {
   private void inject(Step step, String target, String part) {
     double from = clock.now();
     try {
-      from = clock.at(cluster.inject(step.kind(), target, duration(step.seconds())));
+      from = clock.at(stage.inject(step.kind(), target, duration(step.seconds())));
     } catch (RuntimeException e) {
       failures.add(e);
     }
@@ -99,7 +99,7 @@ final class Director {
       return target;
     }
     String ip = Service.DB.ips().getFirst();
-    var seen = cluster.observe(clock, List.of());
+    var seen = stage.observe(clock, List.of());
     String primary =
         seen.requestsTo(ip).reversed().stream()
             .map(Sample::hosts)

@@ -4,30 +4,26 @@ import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.show.TextFile;
 import dev.starling.histories.script.History;
-import dev.starling.histories.script.PairScript;
 import dev.starling.histories.script.RandomHistory;
 import dev.starling.histories.script.ScriptException;
 import dev.starling.histories.script.ScriptFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code bin/soak}: a soak, histories or pairs; the script's help describes the options. */
+/**
+ * {@code bin/soak}: plays random and written histories. The script's help describes the options.
+ */
 @Command(
     name = "bin/soak",
     sortOptions = false,
@@ -36,21 +32,9 @@ public final class HistoryCommand implements Callable<Integer> {
   private static final int HISTORIES_LIMIT = 1_000;
   private static final int JOBS_LIMIT = 16;
   private static final int SECONDS_LIMIT = 600;
-  private static final int MINUTES_LIMIT = 10_000;
-
-  @Spec private @Nullable CommandSpec spec;
-
-  @Option(names = "--minutes", paramLabel = "N")
-  private int minutes = 60;
-
-  @Option(names = "--nodes", paramLabel = "3..9")
-  private int nodes = 5;
 
   @Option(names = "--histories", paramLabel = "N")
   private int count;
-
-  @Option(names = "--pairs", paramLabel = "N")
-  private int pairCount;
 
   @Option(names = "--script", paramLabel = "NAME|FILE")
   private List<String> scripts = new ArrayList<>();
@@ -88,8 +72,7 @@ public final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path launcher = speaker == null ? home.resolve("bin/starling") : speaker.toAbsolutePath();
-    boolean soaks = !hasAny("--histories", "--pairs", "--script");
-    String mistake = soaks ? soakMistake() : mistake(launcher);
+    String mistake = mistake(launcher);
     if (mistake != null) {
       System.err.println(mistake + "; see bin/soak --help");
       return 2;
@@ -97,9 +80,7 @@ public final class HistoryCommand implements Callable<Integer> {
     Path folder = evidence == null ? home.resolve("target/soak") : evidence;
     List<History> histories;
     try {
-      if (pairCount > 0) {
-        return pairs(pairScripts(), launcher, folder);
-      }
+
       histories = histories();
     } catch (ScriptException e) {
       System.err.println("bin/soak: " + e.getMessage());
@@ -109,9 +90,7 @@ public final class HistoryCommand implements Callable<Integer> {
       System.out.println(
           "bin/soak --histories " + count + " --seed " + seed + " --seconds " + seconds);
     }
-    if (soaks) {
-      return soak(folder);
-    }
+
     try (Series series = new Series(home, launcher, folder, HistoryCommand::say)) {
       List<Outcome> outcomes = series.run(histories, jobs);
       long passed = outcomes.stream().filter(Outcome::passed).count();
@@ -139,71 +118,9 @@ public final class HistoryCommand implements Callable<Integer> {
     return histories;
   }
 
-  /** Random pairs, or else that many runs of each script that was named. */
-  List<PairScript> pairScripts() {
-    List<PairScript> all = new ArrayList<>();
-    for (int i = 0; i < pairCount; i++) {
-      if (scripts.isEmpty()) {
-        all.add(PairScript.random(seed + i, hasAny("--seconds") ? seconds : PairScript.SECONDS));
-      }
-      scripts.forEach(choice -> all.addAll(PairScript.select(home, choice)));
-    }
-    return all;
-  }
-
-  private int pairs(List<PairScript> all, Path launcher, Path folder) {
-    try (Pairs pairs = new Pairs(home, launcher, folder, HistoryCommand::say)) {
-      long passed = all.stream().map(pairs::run).filter(PairOutcome::passed).count();
-      say(passed + " of " + all.size() + " pairs passed.");
-      return passed == all.size() ? 0 : 1;
-    } catch (LabException e) {
-      System.err.println("bin/soak: " + e.getMessage());
-      return 1;
-    }
-  }
-
-  private int soak(Path folder) {
-    say("bin/soak --minutes %s --nodes %s --seed %s".formatted(minutes, nodes, seed));
-    try {
-      Soak soak = new Soak(home, nodes, seed, folder, HistoryCommand::say);
-      SoakReport report = soak.run(Duration.ofMinutes(minutes));
-      if (json != null) {
-        TextFile.write(json, TextFile.json(report.tree()));
-      }
-      return report.passed() ? 0 : 1;
-    } catch (LabException e) {
-      System.err.println("bin/soak: " + e.getMessage());
-      return 1;
-    }
-  }
-
-  private boolean hasAny(String... options) {
-    var given = Objects.requireNonNull(spec).commandLine().getParseResult();
-    return Stream.of(options).anyMatch(given::hasMatchedOption);
-  }
-
-  private @Nullable String soakMistake() {
-    if (hasAny("--seconds", "--jobs", "--speaker")) {
-      return "--seconds, --jobs and --speaker need --histories or --script";
-    }
-    return nodes < 3 || nodes > 9 || minutes < 1 || minutes > MINUTES_LIMIT
-        ? "--nodes is from 3 to 9, and --minutes from 1 to " + MINUTES_LIMIT
-        : null;
-  }
-
   private @Nullable String mistake(Path launcher) {
-    if (hasAny("--minutes", "--nodes")) {
-      return "--minutes and --nodes do not go with --histories, --pairs or --script";
-    }
-    if (hasAny("--pairs")) {
-      if (hasAny("--histories", "--jobs", "--json")) {
-        return "--histories, --jobs and --json do not go with --pairs";
-      }
-      if (pairCount < 1 || pairCount > HISTORIES_LIMIT) {
-        return "--pairs is from 1 to " + HISTORIES_LIMIT;
-      }
-    } else if (count < (scripts.isEmpty() ? 1 : 0) || count > HISTORIES_LIMIT) {
-      return "--histories is from 1 to " + HISTORIES_LIMIT;
+    if (count < (scripts.isEmpty() ? 1 : 0) || count > HISTORIES_LIMIT) {
+      return "give --histories, from 1 to " + HISTORIES_LIMIT + ", or --script";
     }
     if (jobs < 1 || jobs > JOBS_LIMIT || seconds < 1 || seconds > SECONDS_LIMIT) {
       return "--jobs is from 1 to " + JOBS_LIMIT + ", and --seconds from 1 to " + SECONDS_LIMIT;

@@ -4,7 +4,6 @@ import dev.starling.chaos.history.judge.ExcuseTable;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.judge.Judge;
 import dev.starling.chaos.history.judge.Observations;
-import dev.starling.chaos.history.stage.Cluster;
 import dev.starling.chaos.history.stage.Stage;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
@@ -18,36 +17,36 @@ import java.util.Optional;
 
 /** The course of one history: wait for calm, play the faults, wait for calm, and judge. */
 final class Performance {
-  /** The outcome, and what it rests on. */
-  record Result(Outcome outcome, Observations seen, ExcuseTable excuses) {}
+  /** The outcome, and the excuses that the judge has applied. */
+  record Result(Outcome outcome, ExcuseTable excuses) {}
 
   private final History history;
-  private final Cluster cluster;
+  private final Stage stage;
 
-  Performance(History history, Cluster cluster) {
+  Performance(History history, Stage stage) {
     this.history = history;
-    this.cluster = cluster;
+    this.stage = stage;
   }
 
   Result run() {
     Stopwatch clock = new Stopwatch();
-    Director director = new Director(cluster, clock);
+    Director director = new Director(stage, clock);
     try {
-      clock = cluster.awaitStart();
-      director = new Director(cluster, clock);
+      clock = stage.awaitStart();
+      director = new Director(stage, clock);
       director.play(history.steps(), history.pace());
-      Observations seen = cluster.awaitHealing(clock, director.episodes());
+      Observations seen = stage.awaitHealing(clock, director.episodes());
       Judge.Ruling ruling = Judge.rule(seen);
       return new Result(
-          outcome(clock, seen, ruling.findings(), Optional.empty()), seen, ruling.excuses());
+          outcome(clock, seen, ruling.findings(), Optional.empty()), ruling.excuses());
     } catch (LabException e) {
-      Observations seen = cluster.observe(clock, director.episodes());
+      Observations seen = stage.observe(clock, director.episodes());
       Optional<String> error = Optional.of(String.valueOf(e.getMessage()));
       List<Finding> crashes =
           seen.crashes().stream()
               .map(it -> new Finding(Finding.Rule.CRASH, seen.end(), it))
               .toList();
-      return new Result(outcome(clock, seen, crashes, error), seen, new ExcuseTable());
+      return new Result(outcome(clock, seen, crashes, error), new ExcuseTable());
     }
   }
 
@@ -56,6 +55,7 @@ final class Performance {
     String story =
         """
         To run it again: bin/soak %s
+        To keep it, store this script in chaos-tests/histories/scripts:
         %sThe settings of n1:
         %s
         Seconds since %s:
@@ -63,7 +63,7 @@ final class Performance {
         %s"""
             .formatted(
                 history.replay(),
-                script(),
+                Script.of(history).text().indent(2),
                 settings().indent(2).stripTrailing(),
                 clock.zero(),
                 Story.timeline(seen, findings),
@@ -71,16 +71,8 @@ final class Performance {
     return new Outcome(history, findings, error, story);
   }
 
-  /** A round of a soak has no script, because it runs in another lab and has further faults. */
-  private String script() {
-    return cluster instanceof Stage
-        ? "To keep it, store this script in chaos-tests/histories/scripts:\n"
-            + Script.of(history).text().indent(2)
-        : "";
-  }
-
   private String settings() {
-    Path file = cluster.files().configuration("n1");
+    Path file = stage.files().configuration("n1");
     try {
       return Files.readString(file);
     } catch (IOException e) {

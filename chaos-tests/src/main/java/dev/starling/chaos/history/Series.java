@@ -100,7 +100,7 @@ public final class Series implements AutoCloseable {
   }
 
   /** Writes the story and the logs into {@code folder}, and returns it. */
-  static Path save(Outcome outcome, SpeakerFiles files, Path folder) {
+  private static Path save(Outcome outcome, SpeakerFiles files, Path folder) {
     try {
       Files.createDirectories(folder);
       Files.writeString(folder.resolve("story"), outcome.summary() + "\n" + outcome.story());

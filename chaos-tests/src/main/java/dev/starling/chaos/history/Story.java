@@ -6,6 +6,7 @@ import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.judge.Move;
 import dev.starling.chaos.history.judge.Observations;
 import dev.starling.chaos.history.judge.Seconds;
+import dev.starling.histories.script.Service;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +23,7 @@ final class Story {
   static String timeline(Observations seen, List<Finding> findings) {
     List<Line> lines = new ArrayList<>();
     for (String ip : seen.ips()) {
-      String name = seen.serviceOf(ip).word() + " " + ip;
+      String name = Service.of(ip).word() + " " + ip;
       seen.ownersOf(ip).stream()
           .flatMap(sample -> sample.hosts().stream())
           .findFirst()

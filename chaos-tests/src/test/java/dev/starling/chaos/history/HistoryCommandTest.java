@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.histories.script.Expected;
 import dev.starling.histories.script.History;
-import dev.starling.histories.script.PairScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,15 +36,6 @@ class HistoryCommandTest {
     assertThat(command.histories())
         .extracting(History::name)
         .containsExactly("switch-pause", "seed-41", "seed-42");
-  }
-
-  @Test
-  void pairsRepeatAScript() {
-    line.parseArgs("--pairs", "2", "--script", "everyday");
-
-    assertThat(command.pairScripts())
-        .extracting(PairScript::name)
-        .containsExactly("everyday", "everyday");
   }
 
   @Test
@@ -96,18 +86,12 @@ class HistoryCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--nodes 2",
-        "--minutes 0",
         "--jobs 2",
-        "--pairs 0",
-        "--pairs 1 --histories 1",
-        "--pairs 1 --script switch-pause",
         "--histories 0",
         "--script none",
         "--script pom.xml",
         "--histories 1 --jobs 0",
         "--histories 1 --seconds 601",
-        "--histories 1 --minutes 1",
         "--script all --speaker no-such-program"
       })
   void wrongOptionsEndWithTwo(String arguments) {

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A machine that boots faster than its switch port: found by a soak, after a power-off. */
+/** A machine that boots faster than its switch port, as after a power cut. */
 @Tag("endurance")
 @Tag("long")
 class LateCableIT {

@@ -13,6 +13,8 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.SpeakerSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,6 +155,67 @@ class BalanceIT extends ConnectionsCase {
             + " ms");
     awaitServers(others(owner));
     NamedServers.close(open);
+  }
+
+  @Test
+  @Tag("long")
+  void anOwnerThatReturnsLeavesTheConnectionsOfTheOtherNodesAlone() throws IOException {
+    cutPower(owner);
+    Steadiness.await(lab, Steadiness.Expected.of(others(owner)));
+    awaitServers(others(owner));
+    List<Served> open = connect(60);
+
+    lab.network().heal();
+    startIfEnded(owner);
+    awaitServers(nodes);
+
+    assertAlive(open);
+    NamedServers.close(open);
+  }
+
+  /** As on overloaded hosts, each speaker runs for 20 ms at a time, with up to 0.6 s in between. */
+  @Test
+  @Tag("long")
+  void connectionsSurviveStarvedSpeakers() throws IOException {
+    List<Served> open = connect(60);
+
+    for (int pauseMillis : new int[] {100, 600, 300, 500, 50, 600, 400, 200, 600, 600}) {
+      nodes.forEach(node -> speaker(node).signal(Posix.SIGSTOP));
+      Patience.pause(pauseMillis);
+      nodes.forEach(node -> speaker(node).signal(Posix.SIGCONT));
+      Patience.pause(20);
+    }
+    assertAlive(open);
+    Steadiness.await(lab);
+
+    assertAlive(open);
+    NamedServers.close(open);
+  }
+
+  @Test
+  @Tag("long")
+  void connectionsSurviveANewWeightAndTheEndOfBalancing() throws IOException {
+    List<Served> open = connect(60);
+    try {
+      reloadWith(WEB.replace("]}", "], weights: {" + heir + ": 0}}"));
+      awaitServers(others(heir));
+      assertAlive(open);
+
+      reloadWith("address: owner");
+      awaitServers(List.of(owner));
+      assertAlive(open);
+    } finally {
+      NamedServers.close(open);
+      reloadWith(WEB);
+    }
+  }
+
+  private void reloadWith(String web) {
+    for (String node : nodes) {
+      SpeakerSettings others = lab.files().settings(node).withoutServices();
+      lab.files().configure(node, others.withService("web", lab.plan().serviceIps(), web));
+      speaker(node).signal(Posix.SIGHUP);
+    }
   }
 
   @Test

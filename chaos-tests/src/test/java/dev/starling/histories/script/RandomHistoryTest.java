@@ -24,7 +24,7 @@ class RandomHistoryTest {
   @Test
   void everyFaultAndEveryOptionOccurs() {
     assertThat(many.stream().flatMap(each -> each.steps().stream()).map(Step::kind))
-        .containsAll(Kind.ofHistories());
+        .contains(Kind.values());
     Stream<History> three =
         LongStream.range(1_000_000, 1_000_003).mapToObj(seed -> RandomHistory.of(seed, 40));
     assertThat(Stream.concat(many.stream(), three).flatMap(each -> each.setup().options().stream()))

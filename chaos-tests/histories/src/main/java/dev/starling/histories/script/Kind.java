@@ -1,7 +1,5 @@
 package dev.starling.histories.script;
 
-import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 
 /** A kind of fault, with the range of its duration in a random history. */
@@ -22,34 +20,16 @@ public enum Kind implements FaultKind {
   ROUTER("the router is off", 1, 5),
   SHARED("the server that all hosts check is down", 2, 5),
   EDIT("an IP is added to or removed from the files, host by host", 1, 6),
-  KEYS("a new key is added to the key files, host by host", 1, 6),
-  // Only a soak has the following kinds. Their target may be several hosts, as in n1+n3.
-  LINK("has its card down"),
-  MUTE("sends nothing that arrives"),
-  DEAF("hears nothing"),
-  RELOADS("gets SIGHUP a hundred times"),
-  PART("do not reach each other"),
-  SPLIT("cannot reach the rest of the network"),
-  LOSS("lose a fifth of their frames"),
-  DUPLICATES("get each frame twice");
+  KEYS("a new key is added to the key files, host by host", 1, 6);
 
   private final String story;
   private final double shortestSeconds;
   private final double longestSeconds;
 
-  Kind(String story) {
-    this(story, 0, 0);
-  }
-
   Kind(String story, double shortestSeconds, double longestSeconds) {
     this.story = story;
     this.shortestSeconds = shortestSeconds;
     this.longestSeconds = longestSeconds;
-  }
-
-  /** The kinds of random and written histories. */
-  public static List<Kind> ofHistories() {
-    return List.copyOf(EnumSet.range(POWER, KEYS));
   }
 
   @Override

@@ -76,7 +76,7 @@ public final class RandomHistory {
   }
 
   private List<Step> steps(Setup setup, int seconds) {
-    List<Kind> kinds = new ArrayList<>(Kind.ofHistories());
+    List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     if (!setup.has(Option.SHARED_CHECK)) {
       kinds.remove(Kind.SHARED);
     }

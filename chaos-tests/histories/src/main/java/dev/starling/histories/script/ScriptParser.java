@@ -61,7 +61,7 @@ final class ScriptParser {
     for (Line.Mark mark : Line.Mark.values()) {
       steps.put(Words.of(mark), _ -> lines.add(mark));
     }
-    Stream.<FaultKind>concat(Kind.ofHistories().stream(), Stream.of(SimulatedKind.values()))
+    Stream.<FaultKind>concat(Stream.of(Kind.values()), Stream.of(SimulatedKind.values()))
         .forEach(kind -> steps.put(kind.word(), in -> lines.add(fault(kind, in))));
   }
 

@@ -24,24 +24,14 @@ public final class Calm {
   static Optional<String> flaw(Observations seen, Excuses excuses) {
     var verdicts =
         seen.verdicts().entrySet().stream().map(it -> it.getKey() + " says " + it.getValue());
-    Optional<String> misplaced =
-        seen.round().isPresent()
-            ? silence(seen)
-            : outage(seen).or(() -> missedFailback(seen, excuses));
-    return misplaced.or(() -> verdicts.sorted().findFirst());
+    return outage(seen)
+        .or(() -> missedFailback(seen, excuses))
+        .or(() -> verdicts.sorted().findFirst());
   }
 
   /** The harm of a flaw that stays. A missing failback or a warning is no outage. */
   static Harm harm(Observations seen) {
-    return seen.round().isPresent() || outage(seen).isPresent() ? Harm.NOT_HEALED : Harm.MILD;
-  }
-
-  /** A round of a soak has waited for the expected owner. A deaf observer would miss a second. */
-  private static Optional<String> silence(Observations seen) {
-    return seen.ips().stream()
-        .filter(ip -> seen.repliesFor(ip).stream().allMatch(each -> each.hosts().isEmpty()))
-        .map(ip -> "the observer had no answer for " + ip)
-        .findFirst();
+    return outage(seen).isPresent() ? Harm.NOT_HEALED : Harm.MILD;
   }
 
   private static Optional<String> outage(Observations seen) {

@@ -31,7 +31,7 @@ final class ClientRules {
 
   private static List<Finding> outages(Observations seen, Excuses excuses, String ip) {
     List<Finding> found = new ArrayList<>();
-    Rule rule = seen.setup().isBalanced(seen.serviceOf(ip)) ? Rule.LOST_SHARE : Rule.OUTAGE;
+    Rule rule = seen.setup().isBalanced(Service.of(ip)) ? Rule.LOST_SHARE : Rule.OUTAGE;
     for (Spell dead : Spell.of(seen.requestsTo(ip), Set::isEmpty)) {
       excuses
           .judge(
@@ -62,7 +62,7 @@ final class ClientRules {
               two.hosts() + " answered for " + ip,
               two,
               OverlapCauses.ofAnswers(seen, ip, two))
-          .map(it -> seen.setup().isUnique(seen.serviceOf(ip)) ? it.with(Harm.TWO_OWNERS) : it)
+          .map(it -> seen.setup().isUnique(Service.of(ip)) ? it.with(Harm.TWO_OWNERS) : it)
           .ifPresent(found::add);
     }
     return found;

@@ -22,20 +22,12 @@ final class Excuses {
   private static final Set<Kind> ENDED =
       EnumSet.of(Kind.POWER, Kind.STOP, Kind.CRASH, Kind.RESTART);
   private static final Set<Kind> UNHEARD =
-      EnumSet.of(
-          Kind.CABLE,
-          Kind.PORT,
-          Kind.STALL,
-          Kind.DATAGRAMS,
-          Kind.LINK,
-          Kind.MUTE,
-          Kind.DEAF,
-          Kind.SPLIT);
+      EnumSet.of(Kind.CABLE, Kind.PORT, Kind.STALL, Kind.DATAGRAMS);
 
   private final Setup setup;
   private final List<String> hosts;
   private final List<Episode> episodes;
-  private final boolean restartGrace;
+
   private final Lateness lateness;
   private final ExcuseTable table = new ExcuseTable();
 
@@ -44,7 +36,6 @@ final class Excuses {
     this.hosts = setup.hosts();
     this.episodes = seen.episodes();
     this.lateness = seen.lateness();
-    this.restartGrace = seen.round().isEmpty();
   }
 
   /** Returns {@code applies}, and counts the excuse if it does. */
@@ -144,10 +135,7 @@ final class Excuses {
 
   /** Whether a fault of the host itself, at some time in the span, may cost it the service. */
   boolean mayLose(String host, Service service, double from, double to) {
-    // A split cuts off the hosts of both sides.
-    return episodes.stream()
-        .filter(each -> each.touches(from, to) && (each.strikes(host) || each.kind() == Kind.SPLIT))
-        .anyMatch(each -> costs(each, service));
+    return of(host, from, to).anyMatch(each -> costs(each, service));
   }
 
   /** Whether some host may have lost an IP until then, or the list of IPs has changed. */
@@ -185,19 +173,16 @@ final class Excuses {
 
   private boolean costs(Episode episode, Service service) {
     return switch (episode.kind()) {
-      case POWER, CABLE, PORT, STOP, LINK, MUTE, DEAF, SPLIT, LOSS -> true;
-      // A third host relays, unless it has a fault of its own.
-      case PART -> episodes.size() > 1;
+      case POWER, CABLE, PORT, STOP -> true;
       case DRAIN, WEB, DB -> unfits(episode.kind(), service);
       // In a pair neither side is a majority, and the owner still answers on the segment.
       case DATAGRAMS -> hosts.size() > 2;
       case STALL -> outlasts(episode, Timers.STALL_GRACE) || allOthersHad(ENDED, episode);
-      case CRASH ->
-          !restartGrace || outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(ENDED, episode);
+      case CRASH -> outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(ENDED, episode);
       // Speakers that restart together store the owners in a file.
       case RESTART -> outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(FORGOT, episode);
       case FIREWALL -> outlasts(episode, Timers.STALL_GRACE);
-      case SWITCH, ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> false;
+      case SWITCH, ROUTER, SHARED, EDIT, KEYS -> false;
     };
   }
 

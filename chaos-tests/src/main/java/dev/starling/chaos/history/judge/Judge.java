@@ -12,7 +12,7 @@ public final class Judge {
   /** The findings in the order of time, and how often each excuse prevented one. */
   public record Ruling(List<Finding> findings, ExcuseTable excuses) {}
 
-  /** Judges a history, or a round of a soak. */
+  /** Judges a history. */
   public static Ruling rule(Observations seen) {
     Excuses excuses = new Excuses(seen);
     List<Finding> found = new ArrayList<>(PrimaryRules.check(seen, excuses));

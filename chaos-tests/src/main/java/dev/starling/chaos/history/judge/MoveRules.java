@@ -39,7 +39,7 @@ final class MoveRules {
   }
 
   private boolean hasCause(Move move, List<Move> earlier) {
-    Service service = seen.serviceOf(move.ip());
+    Service service = Service.of(move.ip());
     double since = excuses.recentSince(move.lastServed());
     double until = move.at() + REQUEST_SECONDS;
     boolean failsBack = seen.setup().failsBack(service);
@@ -67,7 +67,6 @@ final class MoveRules {
     }
     String home = earlier.getFirst().from();
     return !move.from().equals(home)
-        && (move.to().equals(home)
-            || excuses.wasAway(move.to(), seen.serviceOf(move.ip()), move.at()));
+        && (move.to().equals(home) || excuses.wasAway(move.to(), Service.of(move.ip()), move.at()));
   }
 }

@@ -32,7 +32,7 @@ final class OutageCauses {
     this.seen = seen;
     this.excuses = excuses;
     this.setup = seen.setup();
-    this.service = seen.serviceOf(ip);
+    this.service = Service.of(ip);
     this.spell = spell;
     servers.addAll(spell.before().hosts());
     seen.repliesFor(ip).stream()
@@ -50,7 +50,7 @@ final class OutageCauses {
     causes.addFaults();
     boolean drains =
         balanced || (causes.service == Service.WEB && causes.setup.has(Option.WEB_DRAINS));
-    if (causes.moves() && !drains && seen.round().isEmpty()) {
+    if (causes.moves() && !drains) {
       causes.allowed.add(after(Excuse.OF_A_REQUEST_ACROSS_A_MOVE, dead.from(), 0));
     }
     causes.addStalledMachine(Timers.TIMEOUT);
@@ -83,9 +83,7 @@ final class OutageCauses {
   }
 
   private boolean strikesAServer(Episode fault) {
-    return !fault.kind().strikesOneHost()
-        || fault.kind() == Kind.SPLIT
-        || servers.stream().anyMatch(fault::strikes);
+    return !fault.kind().strikesOneHost() || servers.stream().anyMatch(fault::strikes);
   }
 
   private boolean mustMove() {
@@ -148,7 +146,7 @@ final class OutageCauses {
     double delay = Timers.TAKEOVER + failover(fault);
     double wait =
         switch (fault.kind()) {
-          case POWER, CABLE, PORT, SWITCH, LINK, MUTE, DEAF, SPLIT -> delay;
+          case POWER, CABLE, PORT, SWITCH -> delay;
           case STALL, DATAGRAMS, FIREWALL ->
               fault.seconds() > Timers.STALL_GRACE - Timers.FAILOVER
                   ? Timers.STALL_GRACE + delay
@@ -188,7 +186,7 @@ final class OutageCauses {
         allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
         addDoubt(fault);
       }
-      case CABLE, PORT, LINK, MUTE, DEAF, SPLIT -> {
+      case CABLE, PORT -> {
         allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
         allowed.add(after(Excuse.AS_A_PARTITION_HEALS, fault.to(), Timers.HEALING));
         addDoubt(fault);
@@ -200,7 +198,7 @@ final class OutageCauses {
                   Excuse.UNTIL_A_CHECK_FAILS, fault.from(), Timers.CHECK_INTERVAL + Timers.KERNEL));
         }
       }
-      case FIREWALL, LOSS, SWITCH -> {
+      case FIREWALL, SWITCH -> {
         allowed.add(during(Excuse.WHILE_PACKETS_ARE_DROPPED, fault, 0));
         if (fault.kind() == Kind.SWITCH
             && (fault.seconds() > Timers.SWITCH_PAUSE
@@ -209,16 +207,14 @@ final class OutageCauses {
         }
       }
       // The host serves on until another has the IP.
-      case STOP, CRASH, RESTART, STALL, DRAIN, DATAGRAMS, PART -> {}
-      case ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> {}
+      case STOP, CRASH, RESTART, STALL, DRAIN, DATAGRAMS -> {}
+      case ROUTER, SHARED, EDIT, KEYS -> {}
     }
   }
 
   /** A side without a quorum waits a second timeout, and so does the successor of a unique IP. */
   private double failover(Episode fault) {
-    boolean minority =
-        fault.kind() == Kind.SPLIT
-            || (setup.hostCount() > 2 && !excuses.hasQuorum(fault.from(), fault.from()));
+    boolean minority = setup.hostCount() > 2 && !excuses.hasQuorum(fault.from(), fault.from());
     return Timers.FAILOVER + (minority || setup.isUnique(service) ? Timers.TIMEOUT : 0);
   }
 
@@ -238,11 +234,10 @@ final class OutageCauses {
     double from = Math.max(fault.from(), spell.from());
     Excuse excuse = Excuse.PROLONGED_BY_A_SECOND_FAULT;
     switch (fault.kind()) {
-      case CABLE, PORT, LINK, MUTE, DEAF, SPLIT ->
+      case CABLE, PORT ->
           allowed.add(after(excuse, fault.from(), Timers.TIMEOUT + failover(fault)));
       case POWER, STOP, STALL, CRASH, RESTART, DATAGRAMS, FIREWALL, SWITCH ->
           allowed.add(after(excuse, from, Timers.HANDOVER + failover(fault)));
-      case PART -> allowed.add(after(excuse, from, Timers.RELAY + failover(fault)));
       default -> {}
     }
   }
@@ -275,7 +270,7 @@ final class OutageCauses {
           allowed.add(new Allowance(Excuse.IN_A_HEAD_START, fault.from(), until, failover(fault)));
         }
       }
-      case SWITCH, LOSS -> allowed.add(during(Excuse.WITHOUT_A_LEASE, fault, Timers.TIMEOUT));
+      case SWITCH -> allowed.add(during(Excuse.WITHOUT_A_LEASE, fault, Timers.TIMEOUT));
       case FIREWALL, DATAGRAMS -> {
         if (ofOwner) {
           double until = Math.min(fault.to(), fault.from() + Timers.STALL_GRACE);

@@ -4,6 +4,7 @@ import static dev.starling.chaos.history.judge.Allowance.after;
 import static dev.starling.chaos.history.judge.Allowance.during;
 
 import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
 import dev.starling.histories.script.Setup.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +19,8 @@ final class OverlapCauses {
 
   /** The cases of "When two nodes answer" in failures.md. */
   static List<Allowance> ofAnswers(Observations seen, String ip, Spell two) {
-    if (seen.round().isPresent()) {
-      return inRound(seen, ip, seen.round().get());
-    }
-    boolean unique = seen.setup().isUnique(seen.serviceOf(ip));
+
+    boolean unique = seen.setup().isUnique(Service.of(ip));
     List<Allowance> allowed = new ArrayList<>();
     for (Episode fault : faultsOf(seen, two)) {
       boolean lasts = fault.touches(two.from(), two.to());
@@ -82,14 +81,6 @@ final class OverlapCauses {
     return Excuses.CUT_OFF.contains(cut.kind())
         && cut.strikes(absence.host())
         && cut.touches(absence.from() - Timers.TAKEOVER, absence.to());
-  }
-
-  /** In a soak, the faults of a round limit the sum of its overlaps. */
-  private static List<Allowance> inRound(Observations seen, String ip, Round round) {
-    int millis = seen.episodes().stream().mapToInt(it -> Round.overlapMillis(it.kind())).sum();
-    return seen.contested(ip).size() * Round.QUESTION_MILLIS <= millis
-        ? List.of(new Allowance(Excuse.IN_A_SOAK, 0, round.steady(), 0))
-        : List.of();
   }
 
   private static boolean evicts(Episode fault) {

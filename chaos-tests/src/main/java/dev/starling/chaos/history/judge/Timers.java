@@ -28,9 +28,6 @@ final class Timers {
   /** stalls.md: a pause of the switch that changes no view. */
   static final double SWITCH_PAUSE = 0.6;
 
-  /** failures.md: a third member relays the messages. */
-  static final double RELAY = 0.25;
-
   /** failures.md: two nodes answer when a partition heals, with up to two nodes without power. */
   static final double HEALING = 0.1;
 

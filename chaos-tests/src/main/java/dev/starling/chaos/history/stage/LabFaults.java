@@ -3,14 +3,12 @@ package dev.starling.chaos.history.stage;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.histories.script.Kind;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -19,8 +17,6 @@ import java.util.function.Function;
  */
 public record LabFaults(Network network, SpeakerFiles files, Function<String, Speaker> speakers) {
   private static final Duration EXIT_LIMIT = Duration.ofSeconds(20);
-  private static final int RELOADS = 100;
-  private static final int RELOAD_MILLIS = 10;
   private static final String DROP_DATAGRAMS =
       """
       table inet datagrams {
@@ -34,7 +30,8 @@ public record LabFaults(Network network, SpeakerFiles files, Function<String, Sp
 
   /** A fault that began at {@code nanos}, and lasts until {@code undo} runs. */
   public record Begun(long nanos, Runnable undo) {
-    static Begun of(Runnable strike, Runnable undo) {
+    /** Strikes at once. */
+    public static Begun of(Runnable strike, Runnable undo) {
       long nanos = System.nanoTime();
       strike.run();
       return new Begun(nanos, undo);
@@ -48,35 +45,23 @@ public record LabFaults(Network network, SpeakerFiles files, Function<String, Sp
   }
 
   /** Injects the fault, undoes it after {@code time}, and returns the moment at which it began. */
-  long inject(Kind kind, List<String> hosts, Duration time) {
+  long inject(Kind kind, String host, Duration time) {
     return switch (kind) {
-      case FIREWALL -> network.reloadFirewall(hosts.getFirst(), time);
+      case FIREWALL -> network.reloadFirewall(host, time);
       case SWITCH -> network.pauseSwitch(time);
-      case KEYS -> {
-        String next = SpeakerFiles.newKey();
-        yield hostByHost(
-            hosts, time, host -> files.giveKeys(host, List.of(next, files.keys(host).getFirst())));
-      }
-      default -> begin(kind, hosts).hold(time);
+      default -> begin(kind, host).hold(time);
     };
   }
 
   /** Begins a fault that needs no duration in advance. */
-  public Begun begin(Kind kind, List<String> hosts) {
-    String host = hosts.getFirst();
+  public Begun begin(Kind kind, String host) {
+
     return switch (kind) {
       case POWER -> cutPower(host);
       case CABLE ->
           new Begun(
               network.onSwitch(Network.cut(host)), () -> network.onSwitch(Network.join(host)));
-      case LINK -> takeCardDown(host);
       case PORT -> rule(Network.mute(host) + Network.deafen(host));
-      case MUTE -> rule(Network.mute(host));
-      case DEAF -> rule(Network.deafen(host));
-      case PART -> rule(Network.part(host, hosts.get(1)));
-      case SPLIT -> rule(Network.island(hosts));
-      case LOSS -> rule(Network.lose(hosts));
-      case DUPLICATES -> Begun.of(network::duplicate, network::duplicateNoMore);
       case DATAGRAMS ->
           Begun.of(
               () -> nft(host, DROP_DATAGRAMS), () -> nft(host, "delete table inet datagrams\n"));
@@ -85,24 +70,14 @@ public record LabFaults(Network network, SpeakerFiles files, Function<String, Sp
       case RESTART -> end(host, Posix.SIGUSR1);
       case STALL -> new Begun(signal(host, Posix.SIGSTOP), () -> signal(host, Posix.SIGCONT));
       case DRAIN -> new Begun(drain(host, true), () -> drain(host, false));
-      case RELOADS -> Begun.of(() -> reload(host), () -> {});
       case FIREWALL, SWITCH, KEYS, EDIT, WEB, DB, SHARED, ROUTER ->
           throw new IllegalArgumentException(kind + " needs a duration or a stage");
     };
   }
 
-  static long hostByHost(List<String> hosts, Duration time, Consumer<String> change) {
-    long nanos = System.nanoTime();
-    for (String host : hosts) {
-      change.accept(host);
-      Patience.pause(time.toMillis() / hosts.size());
-    }
-    return nanos;
-  }
-
   /** The cable first: a kernel without power reports no closed port. */
   private Begun cutPower(String host) {
-    Begun cable = begin(Kind.CABLE, List.of(host));
+    Begun cable = begin(Kind.CABLE, host);
     Begun crash = end(host, Posix.SIGKILL);
     return new Begun(
         cable.nanos(),
@@ -112,14 +87,8 @@ public record LabFaults(Network network, SpeakerFiles files, Function<String, Sp
         });
   }
 
-  /** A card that goes down loses its IPv6 addresses. */
-  private Begun takeCardDown(String host) {
-    return Begun.of(
-        () -> network.node(host).ip("link set " + Network.CARD + " down\n"),
-        () -> network.address(host, Plan.number(host)));
-  }
-
-  private Begun rule(String additions) {
+  /** Adds elements to the sets of the switch, such as {@link Network#mute}. */
+  public Begun rule(String additions) {
     String deletions = additions.replace("add element", "delete element");
     return new Begun(network.rule(additions), () -> network.rule(deletions));
   }
@@ -134,13 +103,6 @@ public record LabFaults(Network network, SpeakerFiles files, Function<String, Sp
   private long drain(String host, boolean drain) {
     files.configure(host, files.settings(host).withDrain(drain));
     return signal(host, Posix.SIGHUP);
-  }
-
-  private void reload(String host) {
-    for (int i = 0; i < RELOADS; i++) {
-      signal(host, Posix.SIGHUP);
-      Patience.pause(RELOAD_MILLIS);
-    }
   }
 
   private long signal(String host, int signal) {

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A switch, a router, hosts with speakers, a client and an observer of ARP and NDP. */
-public final class Stage implements Cluster, AutoCloseable {
+public final class Stage implements AutoCloseable {
   static final String ROUTER = "router";
 
   private static final int ROUTER_NUMBER = 254;
@@ -103,8 +103,10 @@ public final class Stage implements Cluster, AutoCloseable {
     return hosts.values().stream().allMatch(host -> host.speaker().hasWarmedUp());
   }
 
-  /** The speakers start one after the other, so IPs still move when the first ones serve. */
-  @Override
+  /**
+   * Waits until the first fault may begin, and returns the history's clock. The speakers start one
+   * after the other, so IPs still move when the first ones serve.
+   */
   public Stopwatch awaitStart() {
     Patience.await("warm speakers", START_LIMIT, this::isWarm, () -> verdicts().toString());
     Stopwatch clock = new Stopwatch();
@@ -124,7 +126,6 @@ public final class Stage implements Cluster, AutoCloseable {
   }
 
   /** The first calm observations after a quiet time, or the last ones within the limit. */
-  @Override
   public Observations awaitHealing(Stopwatch clock, List<Episode> episodes) {
     Patience.pause(Math.round(QUIET_SECONDS * 1_000) - LOOK_MILLIS);
     double deadline = clock.now() + HEAL_LIMIT.toSeconds();
@@ -148,7 +149,7 @@ public final class Stage implements Cluster, AutoCloseable {
         .orElse(0);
   }
 
-  @Override
+  /** Injects a fault, undoes it after {@code time}, and returns the moment at which it began. */
   public long inject(Kind kind, String target, Duration time) {
     return faults.inject(kind, target, time);
   }
@@ -160,7 +161,7 @@ public final class Stage implements Cluster, AutoCloseable {
     return verdicts;
   }
 
-  @Override
+  /** What has been seen since the moment 0 of {@code clock}. */
   public Observations observe(Stopwatch clock, List<Episode> episodes) {
     return observe(clock, episodes, Map.of());
   }
@@ -186,11 +187,10 @@ public final class Stage implements Cluster, AutoCloseable {
         verdicts,
         hosts.values().stream().flatMap(host -> host.crash().stream()).toList(),
         lateness.read(clock),
-        clock.now(),
-        Optional.empty());
+        clock.now());
   }
 
-  @Override
+  /** The speakers' settings, keys and logs. */
   public SpeakerFiles files() {
     return files;
   }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -27,7 +26,6 @@ final class MadeUp {
   private final Map<String, String> verdicts = new TreeMap<>();
   private final List<String> crashes = new ArrayList<>();
   private final List<Lateness.Delay> delays = new ArrayList<>();
-  private Optional<Round> round = Optional.empty();
 
   MadeUp(Setup setup) {
     this.setup = setup;
@@ -116,11 +114,6 @@ final class MadeUp {
     return this;
   }
 
-  MadeUp round(double steady, double coreWaitMillis) {
-    round = Optional.of(new Round(steady, List.of(), 0, coreWaitMillis));
-    return this;
-  }
-
   MadeUp late(double from, double to) {
     delays.add(new Lateness.Delay(from, to, to - from));
     return this;
@@ -147,8 +140,7 @@ final class MadeUp {
         verdicts,
         crashes,
         new Lateness(delays),
-        SECONDS,
-        round);
+        SECONDS);
   }
 
   /** The rules that the judge finds broken, each once. */
