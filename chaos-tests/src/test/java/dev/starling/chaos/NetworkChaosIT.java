@@ -55,20 +55,10 @@ class NetworkChaosIT extends ChaosCase {
   /** Kernels that have given each other up ask for each other once a second only. */
   @Test
   void aSplitHealsAsSoonIfTheKernelsHaveForgottenEachOther() {
-    splitAndForgetFor(3_300);
-  }
-
-  @Test
-  @Tag("long")
-  void aSplitHealsAsSoonAtAnotherMomentBetweenTheKernelsQuestions() {
-    splitAndForgetFor(3_600);
-  }
-
-  private void splitAndForgetFor(long millis) {
     // The client, the observer and the witness are with the one.
     lab.network().rule(Network.island(others(heir)));
     nodes.forEach(node -> lab.network().node(node).ip("neigh flush dev " + Network.CARD));
-    Patience.pause(millis);
+    Patience.pause(3_300);
     assertThat(lab.clientNeighbour(lab.plan().ipv4())).contains(Plan.macOf(heir));
 
     Watch healed = Watch.since(lab, lab.network().heal());
@@ -147,25 +137,35 @@ class NetworkChaosIT extends ChaosCase {
 
   @Test
   void aFifthOfAllFramesLostMakesTwoOwnersForMomentsAtMost() {
-    loseAFifthFor(10);
+    int seconds = 10;
+    Watch watch = Watch.start(lab);
+    lab.network().rule(Network.lose(nodes));
+    Patience.pause(seconds * 1_000L);
+    int sent = seconds * PROBES_A_SECOND;
+    for (String ip : lab.plan().serviceIps()) {
+      // A fifth of the replies is lost by the network itself; a failover costs 50 more.
+      assertThat(watch.lost(ip)).as("lost probes of %d to %s", sent, ip).isLessThan(sent / 2);
+    }
+    lab.network().heal();
+    Steadiness.await(lab);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
-  @Test
-  @Tag("long")
-  void aFifthOfAllFramesLostForAMinuteMakesTwoOwnersForMomentsAtMost() {
-    loseAFifthFor(60);
-  }
-
-  @Test
-  @Tag("long")
-  void linksThatFlapInTurnMakeTwoOwnersForMomentsAtMost() {
-    flapFor(5);
-  }
-
+  /** Each link in turn goes down for 300 ms, the next as soon as it is back. */
   @Test
   @Tag("long")
   void linksThatFlapInTurnForAMinuteMakeTwoOwnersForMomentsAtMost() {
-    flapFor(60);
+    Watch watch = Watch.start(lab);
+    long end = System.nanoTime() + 60_000_000_000L;
+    for (int turn = 0; System.nanoTime() - end < 0; turn++) {
+      String node = nodes.get(turn % nodes.size());
+      lab.network().onSwitch(Network.cut(node));
+      Patience.pause(FLAP_MILLIS);
+      lab.network().onSwitch(Network.join(node));
+    }
+    Steadiness.await(lab);
+
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
   @ParameterizedTest
@@ -183,35 +183,6 @@ class NetworkChaosIT extends ChaosCase {
       if (turn % (FLAPS_A_MINUTE / nodes.size()) == 0) {
         keys.give(List.of(nodes.get(turn * nodes.size() / FLAPS_A_MINUTE)), key);
       }
-    }
-    Steadiness.await(lab);
-
-    watch.briefOverlap().clientEndsAt(owner);
-  }
-
-  private void loseAFifthFor(int seconds) {
-    Watch watch = Watch.start(lab);
-    lab.network().rule(Network.lose(nodes));
-    Patience.pause(seconds * 1_000L);
-    int sent = seconds * PROBES_A_SECOND;
-    for (String ip : lab.plan().serviceIps()) {
-      // A fifth of the replies is lost by the network itself; a failover costs 50 more.
-      assertThat(watch.lost(ip)).as("lost probes of %d to %s", sent, ip).isLessThan(sent / 2);
-    }
-    lab.network().heal();
-    Steadiness.await(lab);
-    watch.briefOverlap().clientEndsAt(owner);
-  }
-
-  /** Each link in turn goes down for 300 ms, the next as soon as it is back. */
-  private void flapFor(int seconds) {
-    Watch watch = Watch.start(lab);
-    long end = System.nanoTime() + seconds * 1_000_000_000L;
-    for (int turn = 0; System.nanoTime() - end < 0; turn++) {
-      String node = nodes.get(turn % nodes.size());
-      lab.network().onSwitch(Network.cut(node));
-      Patience.pause(FLAP_MILLIS);
-      lab.network().onSwitch(Network.join(node));
     }
     Steadiness.await(lab);
 

@@ -127,7 +127,6 @@ class OwnerChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void theCoordinatorAndTheNextInLineMayDieTogether() {
     List<String> oldestFirst = lab.status(owner).orElseThrow().members();
     List<String> dead = oldestFirst.subList(0, 2);

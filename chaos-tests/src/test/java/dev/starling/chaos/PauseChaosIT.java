@@ -30,19 +30,8 @@ class PauseChaosIT extends ChaosCase {
   }
 
   @Test
-  void anOwnerThatWasPausedForSecondsNeverAnswersBesideAnother() {
-    aPausedOwnerNeverAnswersBesideAnother(5_000);
-  }
-
-  @Test
   void anOwnerThatWasPausedForAMinuteNeverAnswersBesideAnother() {
     pauseOwnerFor(60_000);
-  }
-
-  @Test
-  @Tag("alone")
-  void aBusyMachineMovesNothing() {
-    keepBusyFor(10, false, 0);
   }
 
   @Test

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 @SharedLab("attacked")
 @Tag("security")
 @Tag("alone")
-@Tag("long")
 class ForgeryAttackIT extends AttackCase {
   private String sender;
   private String receiver;
@@ -60,6 +59,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void whatWasHeldBackIsLetInOnceAndNeverAgain() {
     Datagram held = undelivered();
     long opened = Ledger.of(lab, receiver).count("opened");
@@ -68,6 +68,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void aChangedBitInTheHeaderIsNoticed() {
     Datagram held = undelivered();
     SortedMap<String, Long> all = new TreeMap<>();
@@ -107,6 +108,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void aTruncationOfAnyLengthIsRefused() {
     Datagram held = undelivered();
     byte[] whole = held.payload();
@@ -125,6 +127,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void anExtensionOfAnyKindIsRefused() {
     Datagram held = undelivered();
     byte[] whole = held.payload();
@@ -143,6 +146,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void aPartOfADatagramDoesNothing() {
     Datagram held = undelivered();
     List<byte[]> frames = stranger.frames(held.carrying(Arrays.copyOf(held.payload(), 60_000)));
@@ -153,6 +157,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void aStrangersOwnAddressIsNotEvenRead() {
     Datagram own = undelivered().from(new Datagram.End(Stranger.IPV4, Stranger.PORT));
 
@@ -164,6 +169,7 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void anOldTimeOrAForeignSessionOpensNothing() {
     Datagram held = undelivered();
     byte[] sealed = held.payload();

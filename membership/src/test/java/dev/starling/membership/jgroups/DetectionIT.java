@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Detection on real sockets. {@code DetectorTest} pins its times. */
+/**
+ * Detection on real sockets. {@code DetectorTest} pins its times. A deaf member, a broken path and
+ * a split are in {@code OwnerChaosIT} and {@code NetworkChaosIT}, which also watch the service IPs.
+ */
 final class DetectionIT {
 
   /** With this timeout the crash hint comes first, however busy the machine is. */
@@ -59,39 +62,6 @@ final class DetectionIT {
   }
 
   @Test
-  void aMemberThatSpeaksButDoesNotHearIsOut() {
-    try (Cluster cluster = Cluster.of("deaf", 5)) {
-      Speaker victim = cluster.speakers.getFirst();
-      List<Speaker> others = cluster.without(victim);
-      awaitLeases(cluster);
-      long start = System.nanoTime();
-      victim.faults.loseFrom(others);
-      cluster.awaitViewOf(others);
-      Measured.print("deaf to view", start, others);
-      victim.faults.heal();
-      cluster.awaitViewOf(cluster.speakers);
-    }
-  }
-
-  @Test
-  void onePathCutBetweenTwoMembersChangesNoView() {
-    try (Cluster cluster = Cluster.of("path", 5)) {
-      Speaker one = cluster.speakers.get(0);
-      Speaker other = cluster.speakers.get(3);
-      awaitLeases(cluster);
-      int views = cluster.speakers.get(1).views.size();
-      one.faults.part(List.of(other));
-      other.faults.part(List.of(one));
-      // Ten timeouts: by then both have reported each other several times.
-      await()
-          .atMost(Duration.ofSeconds(10))
-          .until(() -> silentMillis(one, other) > 2_000 && silentMillis(other, one) > 2_000);
-      assertThat(cluster.speakers).allSatisfy(s -> assertThat(s.viewSize()).isEqualTo(5));
-      assertThat(cluster.speakers.get(1).views).hasSize(views);
-    }
-  }
-
-  @Test
   void aRestartedSpeakerIsTakenForAnotherAtOnce() {
     try (Cluster cluster = Cluster.of("restart", 3)) {
       Speaker old = cluster.speakers.getLast();
@@ -104,20 +74,6 @@ final class DetectionIT {
       Measured.print("restart at the same address to view", start, cluster.speakers);
       assertThat(cluster.speakers).noneMatch(speaker -> speaker.sees(old));
       old.close();
-    }
-  }
-
-  @Test
-  void theCoordinatorAndTheNextInLineMayDieTogether() {
-    try (Cluster cluster = Cluster.of("two-die", 5)) {
-      List<Speaker> victims = List.copyOf(cluster.speakers.subList(0, 2));
-      awaitLeases(cluster);
-      long start = System.nanoTime();
-      victims.forEach(Speaker::crash);
-      cluster.speakers.removeAll(victims);
-      cluster.awaitViewOf(cluster.speakers);
-      Measured.print("two ports closed to view", start, cluster.speakers);
-      victims.forEach(Speaker::close);
     }
   }
 
@@ -141,26 +97,6 @@ final class DetectionIT {
     }
   }
 
-  @Test
-  void bothSidesOfASplitGoOnAndMergeAgain() {
-    try (Cluster cluster = Cluster.of("split", 5)) {
-      List<Speaker> few = List.copyOf(cluster.speakers.subList(0, 2));
-      List<Speaker> many = List.copyOf(cluster.speakers.subList(2, 5));
-      awaitLeases(cluster);
-      long start = System.nanoTime();
-      few.forEach(speaker -> speaker.faults.part(many));
-      many.forEach(speaker -> speaker.faults.part(few));
-      cluster.awaitViewOf(many);
-      cluster.awaitViewOf(few);
-      Measured.print("split to views", start, cluster.speakers);
-      long healed = System.nanoTime();
-      cluster.speakers.forEach(speaker -> speaker.faults.heal());
-      cluster.awaitViewOf(cluster.speakers);
-      Measured.print("split healed to view", healed, cluster.speakers);
-      assertThat(many.getFirst().outsiders).isNotEmpty();
-    }
-  }
-
   /** Until every speaker may answer by the last view that it was told of, and none is strained. */
   static void awaitLeases(Cluster cluster) {
     // In its first 0.4 s a speaker bears a silence for four timeouts. So does a
@@ -180,13 +116,5 @@ final class DetectionIT {
                               .isPositive();
                           assertThat(s.membership.status().strained()).as(s.node()).isFalse();
                         }));
-  }
-
-  private static long silentMillis(Speaker observer, Speaker subject) {
-    return observer.membership.status().peers().stream()
-        .filter(peer -> peer.node().equals(subject.node()))
-        .findFirst()
-        .orElseThrow()
-        .lastHeardMillis();
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.SpeakerImage;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.observe.RequestClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +19,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** With the README's install on real kubelets, an operator's ordinary work fails no request. */
+/**
+ * With the README's install on real kubelets, an operator's ordinary work fails no request. The
+ * last case reuses the cluster for an unplanned death, which is final.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kubernetes")
 @Tag("connections")
 @Tag("alone")
 class PlannedWorkIT {
+  /** Requests recover within a second of a node's death; the rest is for a busy machine. */
+  private static final long RECOVERY_MILLIS = 10_000;
+
   private @Nullable PlannedWork started;
 
   private PlannedWork lab;
@@ -93,6 +100,28 @@ class PlannedWorkIT {
     assertThat(upgrade.streams()).isEqualTo(200);
     assertThat(upgrade.broken()).isZero();
     assertThat(keys()).hasSize(1).isNotEqualTo(keysBefore);
+  }
+
+  /**
+   * Kubernetes lists the dead Pod for another 40 s or more. Until then, kube-proxy would send it
+   * half of the requests to the {@code Cluster} Service, unless the speakers avoid it.
+   */
+  @Test
+  @Order(5)
+  void requestsAvoidADeadNodesPodLongBeforeKubernetesMissesTheNode() {
+    String victim = lab.application().awaitNodes().getFirst();
+    lab.recorder().step("power cut of " + victim);
+    lab.cluster().powerOff(victim);
+    Patience.pause(RECOVERY_MILLIS);
+    PlannedPhase cut = lab.recorder().end("Power cut", _ -> List.of());
+    Patience.pause(3_000);
+    PlannedPhase after = lab.recorder().end("After the power cut", _ -> List.of());
+
+    assertThat(after.failures()).as("%s%n%s", cut.describe(), after.describe()).isEmpty();
+    assertThat(after.requests()).isPositive();
+    assertThat(lab.cluster().node(victim).isMarkedReady())
+        .as("Kubernetes has not noticed")
+        .isTrue();
   }
 
   private List<String> keys() {
