@@ -22,7 +22,7 @@ class PauseChaosIT extends ChaosCase {
 
   private static final int STRAIN_PARTS_MAX = 8;
 
-  /** The longer pause ends together with the stall grace. */
+  /** The longer pause ends together with the stall grace. {@link OwnerChaosIT} outlasts it. */
   @ParameterizedTest
   @ValueSource(ints = {300, 3_100})
   void aPausedOwnerNeverAnswersBesideAnother(int millis) {

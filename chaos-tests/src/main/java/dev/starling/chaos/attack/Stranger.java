@@ -67,11 +67,6 @@ public final class Stranger implements AutoCloseable {
     return new Datagram.End(Plan.ipv4Of(node), PORT);
   }
 
-  /** The machine. */
-  public Namespace namespace() {
-    return namespace;
-  }
-
   /** Another way to send and listen for frames. */
   public RawPort open(String filter, RawPort.Listener listener) {
     return new RawPort(namespace, filter, listener);

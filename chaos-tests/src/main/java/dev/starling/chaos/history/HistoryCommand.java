@@ -80,7 +80,6 @@ public final class HistoryCommand implements Callable<Integer> {
     Path folder = evidence == null ? home.resolve("target/soak") : evidence;
     List<History> histories;
     try {
-
       histories = histories();
     } catch (ScriptException e) {
       System.err.println("bin/soak: " + e.getMessage());

@@ -165,12 +165,6 @@ public final class Network {
     return add("deaf", quoted(node));
   }
 
-  /** For {@link #armRules}: undoes {@link #mute} and {@link #deafen} of one node that has both. */
-  public static String restore(String node) {
-    return "delete element bridge lab mute { %1$s }\ndelete element bridge lab deaf { %1$s }\n"
-        .formatted(quoted(node));
-  }
-
   /** For {@link #armRules}: a fifth of all frames that {@code nodes} send is lost, at random. */
   public static String lose(Collection<String> nodes) {
     return add("lossy", quoted(nodes));

@@ -27,7 +27,6 @@ final class Excuses {
   private final Setup setup;
   private final List<String> hosts;
   private final List<Episode> episodes;
-
   private final Lateness lateness;
   private final ExcuseTable table = new ExcuseTable();
 

@@ -213,11 +213,6 @@ public final class KubeLab implements AutoCloseable {
     return cluster;
   }
 
-  /** The client that asks the service IPs. */
-  public Prober prober() {
-    return prober;
-  }
-
   /** The client that connects to the balanced IP. */
   public RequestClient connections() {
     return connections;

@@ -31,7 +31,7 @@ class PrimaryRulesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SPLIT")
+  @EnumSource
   void noFaultOfTheStandbysOrOfAllHostsExplainsOne(Kind kind) {
     for (String target : kind.strikesOneHost() ? List.of("n2", "n3") : List.of(ALL)) {
       three.fault(kind, target, 10, 15);
