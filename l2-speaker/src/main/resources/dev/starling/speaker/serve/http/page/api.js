@@ -33,7 +33,7 @@
  *
  * @typedef {{name: string, self: boolean, member: boolean, state: string, key: string,
  *   lastHeardMillis: number | null, owned: number, usableLinks: string[],
- *   connections?: {ips: number, open: number | null}, balancedIps?: number,
+ *   connections?: {ips: number, open: number | null},
  *   excluded?: boolean, voteOnly?: boolean, awaitsFailback?: boolean,
  *   reports: boolean, report: Report | null}} ClusterNode
  * @typedef {{service: string, role: string, term: number, unfit: string}} Role
@@ -50,12 +50,10 @@
  *   starting?: boolean, awaitsHistory?: boolean,
  *   nodes: ClusterNode[], failovers: Failover[], events: FailoverEvent[], pools: Pool[]}} Cluster
  *
- * @typedef {{service: string, shares: {node: string, share: number}[]}} Group
- * @typedef {{groups: Group[], leftOut: {node: string}[], alone: {code: string} | null}} Balance
  * @typedef {{ip: string, service: string, policy: string, elected: boolean, routed: boolean,
  *   owner: string | null, problem: boolean, sinceMillis: number | null, candidates: string[],
  *   candidateCount: number, excludedCount: number, routedBy: string[],
- *   routedByCount: number, drainedBy?: string[], balance?: Balance, down?: boolean,
+ *   routedByCount: number, drainedBy?: string[], down?: boolean,
  *   unknown?: boolean}} Ip
  * @typedef {{total: number, matching: number, offset: number, ips: Ip[]}} IpPage
  * @typedef {{node: string, rank: number | null, text: string}} Standing

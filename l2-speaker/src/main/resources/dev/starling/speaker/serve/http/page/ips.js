@@ -1,6 +1,7 @@
 // One page of IPs, and the explanation of the opened one.
 
 import { h } from "./dom.js";
+import { FEATURES } from "./features.js";
 import { age, list, number } from "./format.js";
 import { button, cell, detailRow, disclosure, muted, remedy, status, table } from "./widgets.js";
 
@@ -11,7 +12,6 @@ import { button, cell, detailRow, disclosure, muted, remedy, status, table } fro
  */
 
 export const PAGE_SIZE = 25;
-const GROUPS = 3;
 const COLUMNS = ["IP", "Service", "Announced by", "For", "Next in line"];
 
 /**
@@ -55,7 +55,7 @@ function cells(ip) {
       "By",
       announcer(ip),
       ip.drainedBy && muted(` (draining on ${list(ip.drainedBy, 2)})`),
-      ip.balance && shares(ip.balance),
+      ...FEATURES.map((feature) => feature.ofIp(ip)),
     ),
     ip.sinceMillis === null ? cell("") : cell("For", age(ip.sinceMillis)),
     cell(
@@ -81,26 +81,6 @@ function announcer({ problem, unknown, down, owner, routedBy, routedByCount }) {
   }
   const routes = routedByCount > 0 && `routed by ${list(routedBy, 2, routedByCount)}`;
   return h("span", {}, owner && h("b", {}, owner), owner && routes && ", ", routes);
-}
-
-/** @param {import("./api.js").Balance} balance */
-function shares({ groups, leftOut, alone }) {
-  const lines = alone ? ["balanced, but served alone"] : groups.slice(0, GROUPS).map(line);
-  if (!alone && groups.length > GROUPS) lines.push(`and ${groups.length - GROUPS} more services`);
-  const missing = leftOut.map(({ node }) => node);
-  if (missing.length > 0) lines.push(`left out: ${list(missing, 2)}`);
-  const rows = lines.map((text) => h("div", {}, text));
-  return h("div.muted", {}, rows);
-}
-
-/**
- * @param {import("./api.js").Group} group
- * @param {number} _
- * @param {unknown[]} all
- */
-function line({ service, shares }, _, all) {
-  const parts = shares.map(({ node, share }) => `${node} ${Math.round(100 * share) || "<1"}%`);
-  return `${all.length > 1 ? service : "shares"}: ${list(parts, 4)}`;
 }
 
 /** @param {Detail} detail */

@@ -1,6 +1,7 @@
 // The nodes: a row each, or in a large cluster rows for the troubled ones and chips for the rest.
 
 import { h } from "./dom.js";
+import { FEATURES } from "./features.js";
 import { age, count, list, number, words } from "./format.js";
 import { linkFault, nodeDetail } from "./node-detail.js";
 import {
@@ -115,9 +116,9 @@ function stateOf({ state, excluded, voteOnly, report }, level) {
  * @param {boolean} open
  */
 function chip(node, level, open) {
-  const shares = node.balancedIps ? `, a share of ${count(node.balancedIps, "IP")}` : "";
+  const more = holdings(node).map((each) => `, ${each}`);
   const owned = node.state === "UNKNOWN" ? "IPs unknown" : count(node.owned, "IP");
-  const label = `${node.name}: ${stateOf(node, level)}, ${owned}${shares}`;
+  const label = `${node.name}: ${stateOf(node, level)}, ${owned}${more.join("")}`;
   const attributes = { "aria-label": label, title: label, "aria-expanded": String(open) };
   const content = [icon(level), node.name];
   return h(
@@ -163,7 +164,7 @@ function row(node, level, open, bgp) {
       cell(
         "Owns",
         node.owned ? button("node", name, owned, { class: "link", title }) : muted(none),
-        !!node.balancedIps && muted(` (has a share of ${count(node.balancedIps, "IP")})`),
+        ...holdings(node).map((each) => muted(` (has ${each})`)),
         draining(node),
         node.awaitsFailback && muted(" (waits for its failback)"),
       ),
@@ -218,4 +219,9 @@ function sessions({ bgp }) {
   if (!bgp) return muted("none");
   const text = `${bgp.establishedCount} of ${bgp.sessionCount} up`;
   return bgp.establishedCount < bgp.sessionCount ? status("warning", text) : text;
+}
+
+/** @param {ClusterNode} node */
+function holdings(node) {
+  return FEATURES.flatMap((feature) => feature.ofNode(node));
 }
