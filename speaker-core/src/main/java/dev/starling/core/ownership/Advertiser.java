@@ -3,7 +3,14 @@ package dev.starling.core.ownership;
 import dev.starling.election.ServiceIp;
 import java.util.function.Predicate;
 
-/** A part that makes the owned IPs reachable by one method, such as ARP and NDP. */
+/**
+ * A part that makes the owned IPs reachable by one method: ARP and NDP, BGP routes, or calls to a
+ * provider.
+ *
+ * <p>The election only names owners, and knows none of these methods. The status asks every
+ * advertiser whether it serves an IP. Otherwise it could only say that n1 has won the IP, and would
+ * show as served an IP for which n1 sends nothing.
+ */
 public interface Advertiser extends ElectionPart {
   /** Returns an immutable test for the IPs that this part advertises while there is a lease. */
   Predicate<ServiceIp> advertised();

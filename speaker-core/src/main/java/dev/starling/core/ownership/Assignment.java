@@ -10,7 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one election. Its maps are not copied, and must not be modified.
+ * The result of one election, as each part gets it at the end of a full step. From it the parts
+ * learn which IPs to answer for, to route and to put on the host. Its maps are not copied, and must
+ * not be modified.
  *
  * @param election the number of the election; the same number means the same result
  * @param owned the IPs that this node owns, with their services

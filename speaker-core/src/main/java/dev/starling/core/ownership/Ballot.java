@@ -17,8 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One election, from the rankings to the changes of ownership. It reads the {@link OwnerTable} and
- * changes nothing outside itself: {@link #propose} finds the winners, and {@link #decide} applies
- * the rules.
+ * changes nothing outside itself, so that every IP is judged against the same earlier state.
+ *
+ * <p>An election has two halves. {@link #propose} finds the winner of each IP, unless its last
+ * owner keeps it without winning: n1 does so while its speaker restarts, or while it settles after
+ * a merge. {@link #decide} then asks the claim rules, and leaves an IP without an owner if one of
+ * them objects. Between the halves, a speaker without a quorum starts to probe the segment for the
+ * IPs that it has won. Without the second half, every winner would claim at once, even beside an
+ * old owner that still answers. OwnerTableTest and ClaimRulesTest run ballots.
  */
 final class Ballot {
   /** Tests whether an owner that has lost the election still keeps its IP. */

@@ -9,14 +9,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Delays claims while a new group forms. Members settle one after another; without the barrier the
- * first would claim every IP and release most of them moments later, although another program may
- * still serve them (a swap with MetalLB). So no member claims an IP that will go to a member that
- * is still settling.
+ * Delays claims while a new group forms.
  *
- * <p>The barrier ends for good when all members have settled and have links, when a settled member
- * reports an established group, or after {@link #LIMIT_NANOS}. Links open during the join, so a
- * member without any is assumed to get all named links.
+ * <p>Suppose that n1, n2 and n3 start together, and n1 is the first to <i>settle</i>, that is, to
+ * become a candidate. It then wins every IP. Without the barrier it would announce them all, and
+ * release two thirds a moment later. Each of those IPs would move twice, although another program
+ * may still serve it, as during a swap with MetalLB. So n1 claims only the IPs that it will still
+ * win when all members have settled. SpeakerFormingTest and ColdStartSimTest show this.
+ *
+ * <p>The barrier ends for good when all members have settled and have links, or when a settled
+ * member reports an established group. It also ends after {@link #LIMIT_NANOS}, so that a member
+ * which never settles cannot keep IPs unserved. Links open during the join, so a member without any
+ * is assumed to get all named links.
  */
 public final class BootstrapBarrier {
   /** The longest wait for the other members, from when the first one has settled. */

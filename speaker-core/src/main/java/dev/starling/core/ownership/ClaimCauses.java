@@ -18,7 +18,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two elections, and derives this speaker's claims and releases with their causes. */
+/**
+ * Compares two elections, and says which IPs this speaker has claimed or released, and why.
+ *
+ * <p>An election only names owners. When n2 gains an IP from n1, this class finds the cause: n1 has
+ * died, drains, has lost a link or fails a check, or the configuration has changed. The log's lines
+ * for claims and releases, the failover records and their metrics all come from here. Without it,
+ * an operator could not tell a planned move from an outage. It also collects the IPs that this node
+ * owns. ClaimCausesTest has a case for each main cause.
+ */
 final class ClaimCauses {
   /** What caused the election. */
   enum Trigger {
@@ -113,9 +121,10 @@ final class ClaimCauses {
   }
 
   /**
-   * Whether {@code node} won the IP by hash but never served it, as happens to a new IP under
-   * {@code spread: even}. A real owner lists the IP in its allotment, the IPs that it declares as
-   * its own.
+   * Whether {@code node} won the IP by hash but never served it. That happens to a new IP while the
+   * nodes declare allotments: the winner of the hash waits, and another node takes the IP. A real
+   * owner lists the IP in its allotment. Without this test, the log would report a move that no
+   * client has seen.
    */
   private boolean wonWithoutServing(String node, ServiceIp ip, OwnerTable table) {
     Standings standings = table.standings();

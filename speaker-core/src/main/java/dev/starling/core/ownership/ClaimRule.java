@@ -7,9 +7,16 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition that the winner of an IP must meet before it becomes the owner. A rule changes no
- * state. The election runs again when a rule differs from the last one; a rule that reads mutable
- * state needs a revision counter instead. {@link ClaimRules} lists all rules.
+ * A condition that the winner of an IP must meet before it becomes the owner.
+ *
+ * <p>Winning is not always enough. Suppose that n2 wins an IP because n1 has left the view. n1 may
+ * still answer for it, or be about to return. Each such doubt is one rule, and the IP stays without
+ * an owner while any rule objects. The objection is the reason that the status and {@code starling
+ * why} print. {@link ClaimRules} lists all rules.
+ *
+ * <p>A rule changes no state. The election runs again when a rule differs from the last one, so
+ * most rules are records. A rule that reads mutable state needs a revision counter instead, or the
+ * IP would wait for ever.
  */
 public interface ClaimRule {
   ClaimRule NONE = _ -> null;

@@ -27,8 +27,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists every condition that can delay a claim. Keeps the timers of the {@link BootstrapBarrier}
- * and the {@link FencingDelay}.
+ * Lists every condition that can delay a claim, in one order.
+ *
+ * <p>The ranking says which node should have an IP, and these rules say whether it may take the IP
+ * now. Without them a winner would claim at once: beside an old owner that still answers, on the
+ * wrong side of a partition, or a moment before the rightful owner returns. The comment of each
+ * rule has its case, and ClaimRulesTest checks their reasons and their order.
+ *
+ * <p>This part also keeps the timers of two rules: the {@link BootstrapBarrier} and the {@link
+ * FencingDelay}.
  */
 public final class ClaimRules implements ElectionPart {
   /**
@@ -102,7 +109,14 @@ public final class ClaimRules implements ElectionPart {
     return rules;
   }
 
-  /** A unique IP moves only while no speaker outside the view can have a quorum lease. */
+  /**
+   * A unique IP moves only while no speaker outside the view can have a quorum lease.
+   *
+   * <p>In a large cluster, a partition can cut the owner n1 off together with the few members that
+   * observe it. Those go on renewing its ordinary lease, so only its quorum lease ends. If n2 on
+   * the other side claimed before that, both would answer. {@link UniqueGuard} gives the verdict,
+   * and UniqueAttackSimTest checks that two nodes never answer.
+   */
   record Guard(UniqueGuard.Verdict verdict) implements ClaimRule {
     @Override
     public @Nullable Silence objection(Proposal proposal) {
@@ -124,8 +138,12 @@ public final class ClaimRules implements ElectionPart {
   }
 
   /**
-   * Delays a claim until the lease of an owner outside the view has ended. An owner in the view
-   * needs no delay, because it releases its IPs itself.
+   * Delays a claim until the lease of an owner outside the view has ended.
+   *
+   * <p>Suppose that n1's firewall rejects the heartbeats, so that n1 looks crashed and is evicted
+   * at once. n1 still answers until its lease ends, so a claim by n2 would give the IP two owners.
+   * An owner in the view needs no delay, because it releases its IPs itself. {@link FencingDelay}
+   * has the times.
    *
    * @param open whether any departed member may still answer for a unique IP
    * @param merged whether that member may have claimed the IP without this speaker's knowledge
@@ -163,7 +181,13 @@ public final class ClaimRules implements ElectionPart {
     }
   }
 
-  /** Just after this node has lost its peers, it claims no IP that it cannot serve properly. */
+  /**
+   * Just after this node has lost its peers, it claims no IP that it cannot serve properly.
+   *
+   * <p>Suppose that n2 loses its address in a service's subnet, and with it the contact to n1. Both
+   * are alone then, and each wins the IP. n2 lets n1 go first, or both would start the service at
+   * once. {@code ClaimDelays} has the time.
+   */
   record PlacementDelay(SortedSet<ServiceIp> ips) implements ClaimRule {
     @Override
     public @Nullable Silence objection(Proposal proposal) {
@@ -173,7 +197,12 @@ public final class ClaimRules implements ElectionPart {
     }
   }
 
-  /** This node claims a new IP only when its service proxy has the rule, or after a deadline. */
+  /**
+   * This node claims a new IP only when its service proxy has the rule, or after a deadline.
+   *
+   * <p>The speaker may see a new Service before kube-proxy does. If it announced the IP then, the
+   * first clients' packets would arrive at a node that has no rule for them.
+   */
   record ProxyRules(Set<ServiceIp> awaited) implements ClaimRule {
     @Override
     public @Nullable Silence objection(Proposal proposal) {
@@ -184,9 +213,15 @@ public final class ClaimRules implements ElectionPart {
   }
 
   /**
-   * Delays this node's new claims until all members have sent their descriptions, because a member
-   * releases its IPs before it sends one. Meanwhile the quorum rule's objection to an IP that this
-   * node already owns also stops the probes for that IP.
+   * Delays this node's new claims until all members have sent their descriptions.
+   *
+   * <p>Suppose that a new view joins n1 and n2, and n2 wins an IP that n1 serves. n1 releases the
+   * IP before it sends its description for that view. So n2 knows from the description that n1 has
+   * stopped. Without the wait, both would answer for a moment, and n2 would rank n1 by outdated
+   * facts.
+   *
+   * <p>Meanwhile the quorum rule's objection to an IP that this node already owns also stops the
+   * probes for that IP.
    */
   record Descriptions(boolean complete, Quorum quorum) implements ClaimRule {
     @Override
@@ -199,7 +234,12 @@ public final class ClaimRules implements ElectionPart {
   }
 
   /**
-   * The policy of the IP must allow an owner on this side; see {@link QuorumStatus}.
+   * The policy of the IP must allow an owner on this side of a partition; see {@link QuorumStatus}.
+   *
+   * <p>Suppose that n3 is cut off from n1 and n2. It wins every IP in its own view. It must not
+   * claim a unique IP, because the other side has a quorum and serves that. It may claim another IP
+   * only if it has evidence that it still reaches the clients. Without this rule, each side would
+   * take all IPs.
    *
    * @param available why no IP with the policy {@code available} may be claimed, or null
    * @param unique the same for unique IPs

@@ -13,8 +13,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the members that must acknowledge a drain: the next owners of this node's IPs. Waiting
- * for any other member, which may be unreachable, would prolong the time with two owners.
+ * Finds the members that must acknowledge a drain: the next owners of this node's IPs.
+ *
+ * <p>Suppose that n1 drains, and n2 takes its IP over. n1 answers until n2 has acknowledged the
+ * drain, so that the IP is never unserved. If n1 waited for all members, a stalled n3 that takes
+ * nothing over would prolong the time in which both n1 and n2 answer. So n1 waits only for its
+ * successors, and for members of which it knows too little to rule them out. SpeakerDrainTest and
+ * DrainOverlapSimTest show this.
  */
 final class DrainSuccessors {
   private final String node;

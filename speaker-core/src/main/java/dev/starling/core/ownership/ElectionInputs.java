@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of this speaker and its group at the election of a step.
  *
+ * <p>The pipeline gathers it once, after the parts have updated their state. The election, its
+ * claim rules and the parts that prepare it thus all judge the same members and the same quorum.
+ *
  * @param facts what the election needs to know of each member, by node name; must not be modified
  * @param self the facts of this node; null if a newer speaker has replaced this one
  * @param usableLinks the link names that are in effect in this speaker's description

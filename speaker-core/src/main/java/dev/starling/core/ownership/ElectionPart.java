@@ -4,7 +4,11 @@ import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
 
-/** A part that feeds or follows the election. */
+/**
+ * A part that feeds or follows the election. The pipeline calls {@link #prepare} of all such parts,
+ * runs the election, and then calls their {@link #emit}. This is how a part learns which IPs the
+ * node owns, without the election knowing the part.
+ */
 public interface ElectionPart extends Part {
   /** Runs before the election, when this speaker has described itself. */
   default void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {}

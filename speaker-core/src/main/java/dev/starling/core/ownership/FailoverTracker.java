@@ -15,7 +15,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Records the phases of each failover in which this speaker became the owner. */
+/**
+ * Records the phases of each failover in which this speaker became the owner.
+ *
+ * <p>Suppose that n1 dies, and n2 takes its IP. n2 learns the times in separate steps: when n1 was
+ * last heard, when it was suspected, when the view changed, when n2 claimed, and when its first
+ * announcement left. This class joins them into one {@link FlightRecord}, for the log, the status
+ * and the metrics. It changes no decision. Without it, an operator would not see how long a
+ * failover took, or where the time went. FailoverTrackerTest and SpeakerFailoverRecordTest cover
+ * it.
+ */
 public final class FailoverTracker {
   /** How many failovers are kept for the status. */
   static final int KEPT = 20;

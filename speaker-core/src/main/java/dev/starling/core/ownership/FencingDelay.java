@@ -14,12 +14,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays a claim until the lease of a departed member must have expired. That member may be alive:
- * a crash hint can be wrong, and a merge under packet loss can leave it out.
+ * Delays a claim until the lease of a departed member must have expired.
+ *
+ * <p>A member that has left the view may be alive. Suppose that n1's firewall starts to reject
+ * heartbeats. That looks like a crash, so n2 and n3 evict n1 at once, while n1's lease still lets
+ * it answer. Without a delay, n2 would claim n1's unique IP, and two nodes would serve it. A merge
+ * under packet loss can leave a live member out too. SpeakerSuccessionTest has each case.
  *
  * <p>A member that enough observers found silent loses its lease one timeout after it was last
- * heard. Any other member keeps it until one timeout after a quorum has left the old view. Unique
- * IPs wait for both. Other IPs wait only for a member that a merge left out, for one timeout.
+ * heard. After a power cut that time has passed already, so the failover loses nothing. Any other
+ * member keeps its lease until one timeout after a quorum has left the old view. Unique IPs wait
+ * for both. Other IPs prefer a short overlap to an outage, and wait only for a member that a merge
+ * left out, for one timeout.
  */
 public final class FencingDelay {
   private final long leaseNanos;

@@ -6,8 +6,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The IPs that the peers leave free for this node while the group forms. A peer that settles
- * earlier wins them but never claims them, so this node's claim is not reported as a move.
+ * The IPs that the peers leave free for this node while the group forms.
+ *
+ * <p>Suppose that n1 and n2 start together, and n1 settles first. By n2's election, n1 owns all IPs
+ * for a moment. In fact n1 leaves n2's share free ({@link BootstrapBarrier}). When n2 settles and
+ * claims those IPs, nothing has moved. Without this set, n2 would log and count a move from n1 at
+ * each cold start. It changes no decision.
  */
 final class FirstClaims {
   private final Set<ServiceIp> free = new HashSet<>();

@@ -27,8 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for which nodes this speaker keeps IPs free, so that the last owner resumes first after a
- * disturbance. An owner whose host is silent while this speaker is connected gets no head start, so
- * a power cut costs no time.
+ * disturbance.
+ *
+ * <p>Suppose that n1 owns an IP, and the switch pauses until n1 and n2 have evicted each other. n1
+ * has not failed, but n2 wins the IP in its own view. If n2 happened to reconnect first and
+ * claimed, the IP would move and its connections would break. So whenever the silence of a node may
+ * be this speaker's own fault, or that node shows a sign of life, this class reports {@link
+ * Evidence} from which a reservation follows. The claim rule {@link LastOwners} then makes n2 wait
+ * briefly for n1. A member that settles again after a merge gets such a wait too.
+ *
+ * <p>An owner whose host is silent while this speaker is connected gets no head start, so a power
+ * cut costs no time. LastOwnerSimTest and the scripts {@code switch-pause} and {@code
+ * standby-returns-in-a-stall} show the waits.
  */
 public final class HeadStart {
   private static final List<Byte> CUT_OFF = List.of((byte) 1);
@@ -74,7 +84,12 @@ public final class HeadStart {
         });
   }
 
-  /** A member that settles again may have done so unheard, so the wait lasts until its eviction. */
+  /**
+   * Prolongs the wait for a member that stalls while it settles again.
+   *
+   * <p>Suppose that n1 stalls after a merge. It may already have resumed its IPs, and this speaker
+   * cannot hear that. So it keeps them free until n1 speaks or is evicted.
+   */
   private void stalled(MemberId member, long nowNanos) {
     String node = members.nameOf(member);
     if (tenures.reservations.has(node::equals, Reason.RESETTLING)) {
@@ -113,8 +128,12 @@ public final class HeadStart {
   }
 
   /**
-   * A merge omits a member whose reply is late, which is no proof that it has failed. Only its own
-   * side can tell, so the other side waits until that side's {@link #field} has arrived.
+   * Keeps the IPs of a member that a merge has left out.
+   *
+   * <p>Suppose that n1's reply to the leader of a merge is late, so the merged view lacks n1. That
+   * is no proof that n1 has failed. n2, which was on n1's side, knows whether n1 was well, and if
+   * so keeps its IPs free. n3 comes from the other side and cannot tell, so it waits until n2's
+   * {@link #field} has arrived.
    */
   private void reserveForOmitted(MemberId member, boolean ownSide, long nowNanos) {
     if (ownSide) {
@@ -135,6 +154,14 @@ public final class HeadStart {
         && !step.crashHints().hasCrashed(member, nowNanos);
   }
 
+  /**
+   * Keeps the IPs of the members that this view has evicted without proof that they have failed.
+   *
+   * <p>Suppose that n2's firewall drops all datagrams for a while. n2 finds n1 silent, and evicts
+   * it, although the fault is its own. The same holds if the creator of the view was deaf, or if no
+   * quorum saw the node fail. The script {@code late-view-of-a-deaf-standby} shows a standby that
+   * would otherwise replace a fit primary.
+   */
   private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
     for (SpeakerRecord peer : nodes.speakers()) {
       if (peer.isSilent()
@@ -254,8 +281,12 @@ public final class HeadStart {
   }
 
   /**
-   * Only its fields tell what it holds, so its time to settle begins with them. A move from a
-   * settled or dead owner must not await them.
+   * Returns until when this speaker leaves IPs to a member that has just begun to settle again.
+   *
+   * <p>After a merge, n1 may hold IPs of which n2 knows nothing, and only the fields of n1's
+   * description name them. So if no member has settled yet, n1's time begins when those fields
+   * arrive. Otherwise it begins at once, because a move from a settled or dead owner must not await
+   * them.
    */
   private long arrivalEndNanos(SpeakerRecord peer) {
     if (!step.viewChange().view().isMerge()

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The order of the nodes for one IP. It names the winner and the successor for any set of members.
  *
+ * <p>Every node computes the same order, and it does not depend on which nodes are alive. So when
+ * n1 dies, each survivor only looks for the first remaining candidate. They all find n2, with no
+ * message and no hashing, and no IP of another node moves.
+ *
  * @param demand which nodes may own the IP, without those that refuse it or fail its checks
  * @param hashed all nodes in the order of their hashes
  * @param order the same nodes, best first: by standing (health, preference and failback), then by
- *     their allotment of the even spread, then by score, then by hash
+ *     their allotment, then by score, then by hash
  */
 public record IpRanking(
     ServicePlan service, Demand demand, List<String> hashed, List<String> order) {

@@ -7,7 +7,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Groups IPs by the links on which they are answered. */
+/**
+ * Groups IPs by the links on which they are answered.
+ *
+ * <p>A service names its links, and a name may stand for several cards or for one that is down.
+ * Each card's responder needs the plain list of its own IPs, and this class computes those lists.
+ */
 public final class LinkIps {
   private LinkIps() {}
 

@@ -15,10 +15,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Lets a speaker on the smaller side of a merge answer for its IPs while it settles again. Its
- * probes have just shown that the larger side does not serve them, or that side is a peer that has
- * woken after its eviction. It releases an IP as soon as it learns of a better candidate, and that
- * candidate claims only after this speaker's acknowledgement.
+ * Lets a speaker on the smaller side of a merge answer for its IPs while it settles again.
+ *
+ * <p>Suppose that n1 has served an IP alone, and its view now merges with that of n2 and n3. n1 is
+ * no candidate until it has settled in the new view, so it would release the IP at once. But no
+ * other node serves the IP yet: n1's probes have just shown that, or the other side is a peer that
+ * has woken after its eviction. Clients would have an outage just when the network heals. So n1
+ * keeps each IP that it would win if it had settled.
+ *
+ * <p>n1 releases an IP as soon as it learns of a better candidate, and that candidate claims only
+ * after n1's acknowledgement. The carry-over lasts at most 0.4 s, or 3 s in a pair.
+ * SpeakerSuccessionTest and LastOwnerSimTest have such merges.
  */
 public final class MergeCarryOver {
   /**
@@ -107,7 +114,7 @@ public final class MergeCarryOver {
    * In a pair, releases an IP that a host has announced, because this speaker does not probe for
    * it. Returns whether it did.
    */
-  public boolean claimedElsewhere(ServiceIp ip) {
+  public boolean releaseInPair(ServiceIp ip) {
     boolean releases = isPair() && ips.remove(ip);
     if (releases) {
       release(placement.standings().together(ip));

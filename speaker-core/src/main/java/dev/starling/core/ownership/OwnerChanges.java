@@ -11,8 +11,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners that one election changes. It iterates over the sorted old owners once, instead of
- * looking up each IP.
+ * The owners that one election changes: the IPs that have gained an owner, and those that have lost
+ * theirs.
+ *
+ * <p>A failover among 20,000 IPs must not wait for a lookup of each. So this class walks once
+ * through the sorted old owners, beside the sorted rankings. If nothing has changed, it returns the
+ * old map itself. Other parts compare that map by identity in each step, and would otherwise repeat
+ * their work for every IP.
  */
 final class OwnerChanges {
   final Map<ServiceIp, String> gained = new HashMap<>();

@@ -29,8 +29,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of each IP after the last election. Hashes are computed only when the nodes or the
- * services change.
+ * The ranking and the owner of each IP after the last election. It is this speaker's one answer to
+ * the question of who has an IP, which the other parts and the status read.
+ *
+ * <p>The table keeps the rankings between elections, and ranks again only the IPs that a new plan,
+ * a refusal or a node's standing affects. Hashes are computed only when the nodes or the services
+ * change. Without that, each failover would first hash every node with every IP. Its maps are
+ * replaced and never modified, so that other threads can read a snapshot. OwnerTableTest covers it.
  */
 public final class OwnerTable {
   /**

@@ -34,7 +34,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the election whenever its inputs change, and keeps its result for the other parts. */
+/**
+ * Runs the election whenever its inputs change, and keeps its result for the other parts. Without
+ * it, no IP would get an owner, or move after a failure.
+ *
+ * <p>In each full step it compares the members, the claim rules and the rankings with those of the
+ * last election. Most steps change none of them, and then cost nothing for each IP
+ * (SpeakerCostTest). Otherwise it runs a {@link Ballot}, stores the result in the {@link
+ * OwnerTable}, and notes each claim and release with its cause.
+ *
+ * <p>It also records what the segment shows. Suppose that n1 wakes from a long stall, and still
+ * takes itself for the owner. n2's announcement is its first news that the IP has moved. n1
+ * remembers the IP as <i>taken over</i>, and gives up its right to resume it. Otherwise it would
+ * take the IP back from n2; see the script {@code stalled-primary-returns}.
+ */
 public final class OwnershipReconciler implements ElectionPart {
   /**
    * The inputs of an election, apart from the rankings.
@@ -387,6 +400,10 @@ public final class OwnershipReconciler implements ElectionPart {
     return owners;
   }
 
+  /**
+   * Returns the IPs that a peer has announced while this node, or its previous speaker, still
+   * counted as their owner.
+   */
   public Set<ServiceIp> takenOver() {
     return takenOverAtElection;
   }

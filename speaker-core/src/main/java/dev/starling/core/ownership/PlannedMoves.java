@@ -14,10 +14,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Smooths the move of an IP between two live members after a configuration change, which each
- * member sees at a different time. The old owner answers until the new owner claims the IP. A
- * member's claim of one of this speaker's IPs is tolerated at first; this speaker then announces
- * the IP once more, and a claim after that means that the configurations differ.
+ * Smooths the move of an IP between two live members after a change of the configuration.
+ *
+ * <p>Each member sees such a change at a different time. Suppose that it moves an IP from n1 to n2.
+ * If n1 sees it first and stopped at once, no node would answer until n2 has seen it too. So n1
+ * answers until n2 claims the IP, for at most {@link #PLAN_SKEW_NANOS}. A unique IP is released at
+ * once.
+ *
+ * <p>If n2 sees the change first, n1 hears a member claim an IP that it still owns. n1 tolerates
+ * that at first, instead of fighting for the IP or reporting a conflict. If it still owns the IP
+ * after that time, it announces the IP once more, because the clients have followed n2. Only a
+ * claim after that means that the configurations differ. SpeakerPlannedMoveTest and
+ * PlannedMoveSimTest show both orders.
  */
 public final class PlannedMoves {
   /**

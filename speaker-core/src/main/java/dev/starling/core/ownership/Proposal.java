@@ -7,7 +7,13 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The winner of an IP, before the {@link ClaimRule}s have accepted it. */
+/**
+ * The winner of an IP, before the {@link ClaimRule}s have accepted it.
+ *
+ * <p>Each rule gets one proposal at a time. Most rules delay only a gain of this node, and must not
+ * take an IP from a node that has it; {@link #isLocalGain} and {@link #stays} tell those cases
+ * apart.
+ */
 public final class Proposal {
   /** What the proposals of one election share: this node, the members and the last result. */
   record Round(

@@ -18,7 +18,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the rankings of many IPs from the refusals and standings, and caches shared work. */
+/**
+ * Builds the {@link IpRanking}s of many IPs.
+ *
+ * <p>For each IP it removes the nodes that must not own it, because a check excludes them or their
+ * own settings lack the IP. It then sorts the others by standing, score and hash. Without the
+ * first, an IP could go to a node that would never answer for it. Thousands of IPs share a few sets
+ * of eligible nodes, and most orders outlast a new plan, so the builder reuses both. That keeps the
+ * event loop free in a large cluster.
+ */
 final class RankingBuilder {
   private final List<String> nodes;
   private final Standings standings;

@@ -13,8 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the owners that have won an election although they fail a check. Their failure moves
- * nothing, so it is not the cause of the next move. This changes no decision.
+ * Remembers the owners that have won an election although they fail a check, so that the log names
+ * the right cause of the next move. This changes no decision.
+ *
+ * <p>Suppose that the application is down on both n1 and n2. The IP stays on n1, because a move
+ * would serve no client; this class notes that once. Later n2 recovers and takes the IP. Compared
+ * with n2, n1 is simply unhealthy, so the log would report a fresh failure of n1. With this memory
+ * it reports n2's recovery. PlacementStatusSimTest shows that.
  */
 final class UnhealthyOwners {
   private record Win(String owner, Standings standings) {}

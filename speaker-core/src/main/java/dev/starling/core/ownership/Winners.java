@@ -11,7 +11,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the winners of many IPs. It filters the nodes once for all IPs of one eligibility. */
+/**
+ * Finds the winners of many IPs, faster than one {@link Election} for each.
+ *
+ * <p>During a failover, the survivors elect every IP before they announce any. Thousands of IPs
+ * have the same eligible nodes, so this class tests each node once for each such set. It then only
+ * looks for the first of those nodes in an IP's order. The result is the same; without this class,
+ * a failover of many IPs would take longer. A node that has lost a subnet is only a last resort for
+ * some IPs, so there the full election decides.
+ */
 final class Winners {
   /** The most cached candidate sets. With the traffic policy Local, each IP may need its own. */
   private static final int CACHED_MAX = 128;

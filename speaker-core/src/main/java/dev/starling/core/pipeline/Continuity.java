@@ -91,8 +91,7 @@ final class Continuity implements ElectionPart, FieldSource {
     on.change(Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider(), now));
     on.report(
         Event.ForeignClaim.class,
-        (it, _, _) ->
-            it.states() && !links.hasMac(it.mac()) && carryOver.claimedElsewhere(it.ip()));
+        (it, _, _) -> it.states() && !links.hasMac(it.mac()) && carryOver.releaseInPair(it.ip()));
   }
 
   private void viewInstalled(View view, long nowNanos) {

@@ -9,7 +9,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member declares about its own failures and those of its peers. It affects no election.
+ * What a member declares about its own failures and those of its peers, as a field of its
+ * description. It affects no election.
+ *
+ * <p>Suppose that n1 crashes again and again. Each new speaker starts without a count, and would
+ * take its IPs back at once. So its successor n2 counts the failures, and reports them to n1 in
+ * this field. The field also has the sender's own delays, so that the status of any node can show
+ * them.
  *
  * <p>On the wire: the sender's own {@link Count}; the number of delays (1 byte) and each as an IP
  * behind its length, the failures (1 byte) and {@code leftMillis} (4 bytes); the number of reports

@@ -6,7 +6,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Turns this node's delays into notes: one when a delay is imposed or grows, one at its end. */
+/**
+ * Turns this node's failback delays into log lines: one when a delay is imposed or grows, and one
+ * at its end.
+ *
+ * <p>Without them, an operator would see a recovered node that does not take its IPs back, and find
+ * no reason in its log. The delays are computed again at each change, so this class remembers what
+ * it has noted.
+ */
 final class DampingLog {
   /** The failures at the last note, by service. */
   private SortedMap<String, Integer> noted = new TreeMap<>();

@@ -5,6 +5,11 @@ import dev.starling.core.step.time.Instants;
 /**
  * Counts the recent failures of a node, or of one service on it, and decides how long it must be
  * fit before it takes IPs back.
+ *
+ * <p>Suppose that n1 has a loose cable. Each return would take its IPs back, and each failure would
+ * cost the clients another failover. After the first failure n1 returns at once. After the second
+ * it must be fit for 5 s, and that time doubles up to 5 minutes. Ten quiet minutes clear the count.
+ * FailbackBackoffTest has the times.
  */
 final class FailbackBackoff {
   static final int FAILURES_MAX = 255;

@@ -37,8 +37,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The speaker's part for {@code failbackDamping}. It counts the failures that have moved an IP or a
- * share, and tells {@link Placement} for which services this node must rank behind their owners.
+ * The speaker's part for {@code failbackDamping}: it keeps a node that fails again and again from
+ * taking its IPs back each time.
+ *
+ * <p>Suppose that n1 reboots in a loop, or that its application flaps. Without damping, its IPs
+ * would move twice in each round, and break connections each time. This part counts the failures
+ * that have moved an IP or a share of a balanced one. It then tells {@link Placement} for which
+ * services this node must rank behind their owners, for a growing delay. A damped node still takes
+ * over at once from an owner that fails. Drains and planned restarts do not count. DampingSimTest
+ * shows all of that.
  */
 public final class FailbackDamping implements ElectionPart, FieldSource {
   private final String node;
@@ -216,8 +223,8 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
     Set<ServiceIp> shared = ownShares;
     ownShares = now.own();
     if (enabled && fit) {
-      fieldIsStale |= peers.serve(owners, nowNanos);
-      fieldIsStale |= peers.takeShares(now, nowNanos);
+      fieldIsStale |= peers.countTakeovers(owners, nowNanos);
+      fieldIsStale |= peers.countTakenShares(now, nowNanos);
       if (hasChecks && shared != ownShares) {
         shared.stream()
             .filter(ip -> !ownShares.contains(ip))
@@ -227,7 +234,7 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
         before.forEach(this::countFailedCheck);
       }
     }
-    if (links.hasMovedIp(owners, local.unacknowledged() == 0, nowNanos)) {
+    if (links.pollMovedIp(owners, local.unacknowledged() == 0, nowNanos)) {
       own.linkFailed();
       countsAreStale = true;
     }

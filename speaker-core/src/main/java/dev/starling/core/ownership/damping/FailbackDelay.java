@@ -4,7 +4,9 @@ import dev.starling.core.step.time.Instants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failback delay that is in force, for the status. Immutable.
+ * A failback delay that is in force: how long a node that has failed repeatedly must stay fit
+ * before it takes IPs back. The status and {@code starling why} show it, to explain why an IP has
+ * not returned. Immutable.
  *
  * @param service empty if the delay applies to all IPs of the node
  * @param endNanos {@link Instants#NEVER} until the node or the service is fit again

@@ -8,7 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Notices that this node has lost an IP to a peer because one of its links failed. */
+/**
+ * Notices that this node has lost an IP to a peer because one of its links failed.
+ *
+ * <p>Suppose that the service link of n1 flaps, while its speaker stays in the view by another
+ * link. No peer sees n1 leave, so n1 must count the failure itself, or it would take its IPs back
+ * after every flap. It counts only once the peers have acknowledged the loss, and one of them owns
+ * an IP that n1 had. Otherwise a restart of the switch would delay the failback of all nodes.
+ * DampingSimTest shows both.
+ */
 final class LinkFailures {
   /** How the links have changed since the last description. */
   enum Change {
@@ -62,7 +70,7 @@ final class LinkFailures {
    * @param acknowledged whether the peers know of the loss. Without that, their links may have
    *     failed too, and this node's election says nothing about theirs
    */
-  boolean hasMovedIp(Map<ServiceIp, String> owners, boolean acknowledged, long nowNanos) {
+  boolean pollMovedIp(Map<ServiceIp, String> owners, boolean acknowledged, long nowNanos) {
     if (isOpen(nowNanos) && !acknowledged) {
       return false;
     }

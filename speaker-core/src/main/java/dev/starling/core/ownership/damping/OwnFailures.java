@@ -11,7 +11,15 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The counts of this node: one for the node as a whole, and one for each failing service. */
+/**
+ * The failure counts of this node, from which its failback delays follow: one for the node as a
+ * whole, and one for each service whose checks have failed.
+ *
+ * <p>Suppose that only the web server of n1 flaps. With a single count, n1 would also wait before
+ * it takes back its other services. So a failed check delays only its own service, and a crash or a
+ * lost link delays all. A peer that has counted a crash tells this node, and serial numbers keep
+ * that from counting twice. OwnFailuresTest covers it.
+ */
 final class OwnFailures {
   /** A delay in force. {@code ip} belongs to its service, and is null for the whole node. */
   record Entry(FailbackDelay delay, @Nullable ServiceIp ip) {}

@@ -15,8 +15,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Counts the failures of peers that have left the view. Such a node cannot know whether another
- * served its IPs, and forgets its count if it crashes. So its successor counts, and tells it.
+ * Counts the failures of peers that have left the view, for their failback delays.
+ *
+ * <p>Suppose that n1 crashes, and n2 takes its IPs. n1 cannot know whether another node served
+ * them, and its new speaker has forgotten all earlier crashes. It would return at once, however
+ * often it fails. So its successor n2 counts, and tells n1 when it rejoins. n2 counts only if it
+ * really took something over, and not if it was cut off itself: a loose cable on n2 must not delay
+ * n1. PeerFailuresTest and DampingSimTest show this.
  */
 final class PeerFailures {
   /** Longer than any restart grace, after which the IPs of a crashed speaker move. */
@@ -104,7 +109,7 @@ final class PeerFailures {
 
   /** Counts a failure of each absent peer of which this node serves an IP, and tells if it did. */
   @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
-  boolean serve(Map<ServiceIp, String> owners, long nowNanos) {
+  boolean countTakeovers(Map<ServiceIp, String> owners, long nowNanos) {
     if (owners == checked || departures.isEmpty()) {
       return false;
     }
@@ -113,7 +118,7 @@ final class PeerFailures {
   }
 
   /** The same for each absent peer whose share this node has given to others. */
-  boolean takeShares(Shares shares, long nowNanos) {
+  boolean countTakenShares(Shares shares, long nowNanos) {
     return !departures.isEmpty()
         && count(
             peer ->

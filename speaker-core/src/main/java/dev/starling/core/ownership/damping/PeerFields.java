@@ -15,7 +15,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The damping fields of the other members, and when each arrived. */
+/**
+ * The damping fields of the other members, and when each arrived.
+ *
+ * <p>From them this node learns how many of its own failures the peers have counted, which it has
+ * forgotten after a crash. They also let its status show the peers' failback delays. A field has
+ * only the time that was left when it was written, so the end of a delay is computed from its
+ * arrival.
+ */
 final class PeerFields {
   private final PeerField<DampingField> fields =
       new PeerField<>(FieldCodec.DAMPING, DampingField::parse, DampingField.NONE);

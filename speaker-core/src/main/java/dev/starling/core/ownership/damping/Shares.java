@@ -6,7 +6,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Who takes new flows of balanced IPs.
+ * Which nodes get new flows of an IP without owning it, as with load balancing.
+ *
+ * <p>Such a node can fail without any IP moving, and still disturb clients each time that it loses
+ * and regains its share. The failback damping reads this record, so that it counts those failures
+ * too.
  *
  * @param own the IPs of which this node has a share
  * @param peers tests whether a peer has any share

@@ -8,7 +8,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a part has learned about the owners of IPs. {@link Tenures} draws the conclusions. */
+/**
+ * What a part has learned about the owners of IPs.
+ *
+ * <p>Many parts see a sign of who serves an IP, or of whether an absent node is alive: an
+ * announcement, a probe's reply, a restart file. Each reports only the fact, as one of these
+ * records, and {@link Tenures} draws the conclusions. So all rules for the last owner and for the
+ * reservations stand in one place, and no two parts can undo each other's entries.
+ */
 public sealed interface Evidence {
   /** Shows who serves an IP, and so changes the {@link OwnerLedger}. */
   sealed interface OfService extends Evidence {}

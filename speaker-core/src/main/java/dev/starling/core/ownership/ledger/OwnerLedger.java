@@ -8,7 +8,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The one memory of who has had each IP. It outlasts the times in which an IP has no owner. */
+/**
+ * The one memory of who has had each IP. It outlasts the times in which an IP has no owner.
+ *
+ * <p>The last winner is not always the node that served. Suppose that n2 is cut off for a while.
+ * Its elections then name owners that no client has used. So the ledger keeps three things apart:
+ * who was elected, who is known to have served, and whose announcement the clients follow.
+ *
+ * <p>The claim rules read it to fence the node that may still answer, and to let the node that
+ * really served resume first. The restart grace reads it to know whose IPs to keep. Without it, IPs
+ * would move after each short disturbance, or a proxy would answer for the wrong node.
+ * LastOwnerSimTest shows such cases.
+ */
 public final class OwnerLedger {
   private static final class Entry {
     /** The owner by the last election that had one. */

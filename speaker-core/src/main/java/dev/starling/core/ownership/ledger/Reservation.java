@@ -4,8 +4,12 @@ import dev.starling.election.ServiceIp;
 import java.util.Set;
 
 /**
- * A node for which this speaker leaves IPs free. The claim rule {@code LastOwners} decides which
- * IPs those are.
+ * A node for which this speaker leaves IPs free, with the reason.
+ *
+ * <p>Suppose that n2 wins an IP only because n1 is away, and that n1 may be back in a moment. While
+ * n2 has a reservation for n1, it does not claim. That saves a needless move, and costs a short
+ * wait if n1 has really failed. The claim rule {@code LastOwners} decides which IPs a reservation
+ * covers, and {@code starling why} shows its reason.
  *
  * @param ips what a stalled node has served, or a restarting one has held
  */
@@ -24,10 +28,15 @@ public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
     RESTARTING,
     /** It has not settled since it joined, and may hold IPs from before a restart. */
     STARTING,
+    /** It is a member that settles again, as after a merge, and is no candidate meanwhile. */
     RESETTLING,
     /** It has only just begun to settle again, and may not have declared its IPs. */
     ARRIVING;
 
+    /**
+     * Whether the peers may leave IPs free for the same reason, so that their wins prove no
+     * service.
+     */
     public boolean bindsPeers() {
       return this == RECONNECTED || this == STALLED || this == RESTARTING;
     }

@@ -13,7 +13,14 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The one list of reservations, with the end of each. */
+/**
+ * The one list of the nodes for which this speaker leaves IPs free, with the end of each wait.
+ *
+ * <p>The claim rule {@code LastOwners} reads it, so that n2 does not take the IPs of an n1 that is
+ * only briefly away. Every {@link Reservation} has an end, and the earliest one is a deadline of
+ * the speaker. Otherwise the IPs of a node that has really died would stay unserved. Only {@link
+ * Tenures} changes the list.
+ */
 public final class Reservations {
   /** By reason, because a joiner has one for each member, and each step asks for rare ones. */
   private final Map<Reason, Map<Reservation, Long>> untilNanos = new EnumMap<>(Reason.class);

@@ -5,8 +5,16 @@ import dev.starling.core.step.time.Delays;
 import java.util.function.Predicate;
 
 /**
- * The only writer of the ledger and the reservations. Evidence takes effect at once, because later
- * parts read the result in the same step.
+ * Turns each piece of {@link Evidence} into changes of the {@link OwnerLedger} and the {@link
+ * Reservations}. It is their only writer, so this class shows every way in which a wait for an
+ * absent owner begins or ends.
+ *
+ * <p>For example, n2 reports that it has been cut off, and so waits for all absent nodes. When a
+ * view has n1 again, the wait for n1 ends. Without the first, n2 would take the IPs of a healthy n1
+ * as soon as it reconnects. Without the second, IPs would stay unserved until the wait has run out.
+ * LastOwnerSimTest covers both.
+ *
+ * <p>Evidence takes effect at once, because later parts read the result in the same step.
  */
 public final class Tenures {
   /** The head start of an owner whose restarted speaker waits for its first health checks. */

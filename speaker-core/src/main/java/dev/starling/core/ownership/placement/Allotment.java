@@ -11,8 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The IPs that a node's {@link Allotter} has chosen for it. Among nodes of equal rank, the highest
- * generation wins an IP. Immutable.
+ * The IPs that a node's {@link Allotter} has chosen for it, as the node declares them to its peers.
+ * Immutable.
+ *
+ * <p>Among nodes of equal health and preference, an allotment decides before the hash. Each IP has
+ * a <i>generation</i>, and the highest one wins. Suppose that n2 wants to take an IP that n1
+ * declares with generation 5. n2 declares it with 6, and all members move it, without any further
+ * agreement. Generation 1 marks the standby, which thus wins as soon as the owner is gone. Without
+ * allotments, only the hash could choose among equal nodes, however unevenly.
  *
  * <p>On the wire: a list of IPs, and the generation of each as a varint (LEB128).
  *

@@ -13,7 +13,16 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the health challenges of the peers, each after the checks that it names have run. */
+/**
+ * Answers the health challenges of the peers, each after the checks that it names have run.
+ *
+ * <p>Suppose that all hosts check one database, and the owner n1 notices its failure first. n1
+ * challenges its peers before it gives up its IP. This class has n2 repeat those checks at once,
+ * and answers only when they have run. So n1 compares itself with a fresh result of n2. Without the
+ * answer, n1 would wait until its deadline, which delays a real failover. With an answer before the
+ * rerun, the IP would move to a host that is no better. {@link HealthChange} has the challenger's
+ * side, and SharedCheckSimTest shows both.
+ */
 final class ChallengeAnswers {
   private static final class Reply {
     /** Whether the challenger may raise its rank on the answer. */

@@ -7,7 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's open health challenges, and its answers to those of its peers.
+ * A member's open health challenges, and its answers to those of its peers, as a field of its
+ * description.
+ *
+ * <p>With a <i>challenge</i>, n1 asks its peers to repeat some checks before a change of its own
+ * health moves an IP ({@link HealthChange}). An answer travels in the same description as the
+ * standing that follows from the rerun. So n1 can never see the answer beside an old result, and
+ * move an IP to a host that fails too.
  *
  * <p>On the wire: the number of challenges (1 byte), each as its id (8 bytes), service (4) and two
  * sets of checks (4 each); then the number of answers (1 byte), each as the id of the challenge (8

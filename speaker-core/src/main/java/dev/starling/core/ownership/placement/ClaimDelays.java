@@ -5,7 +5,15 @@ import dev.starling.election.ServiceIp;
 import java.util.Collections;
 import java.util.SortedSet;
 
-/** The moments in which the standings alone do not justify a claim. */
+/**
+ * Makes a node that has just lost its peers wait before it claims IPs that it cannot serve
+ * properly.
+ *
+ * <p>Suppose that n2 loses its address in a service's subnet, and the same fault cuts it from n1.
+ * Each is alone then, and wins the IP, because neither sees the other's standing. Two claims at
+ * once would start the service on both nodes. So n2 waits for half a second. By then n1 has
+ * claimed, and n2's probe finds it. If n1 is really dead, n2 serves as well as it can.
+ */
 final class ClaimDelays {
   /** How long a lone node leaves the IPs that it cannot serve properly to its peers. */
   private static final long IMPAIRED_NANOS = 500_000_000L;

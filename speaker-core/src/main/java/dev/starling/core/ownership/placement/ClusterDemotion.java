@@ -1,6 +1,13 @@
 package dev.starling.core.ownership.placement;
 
-/** Why a Kubernetes node ranks after others for an IP, from the lightest reason to the heaviest. */
+/**
+ * Why a Kubernetes node ranks after others for an IP, from the lightest reason to the heaviest.
+ *
+ * <p>A demoted node stays a candidate. Suppose that n1 is cordoned: its IPs move to n2 ahead of the
+ * reboot. But if n2's last Pod is terminating, n1 is the better of the two, and keeps them. To
+ * exclude such nodes would leave an IP unserved when all of them have some flaw.
+ * ClusterDemotionSimTest shows that the least demoted node owns.
+ */
 public enum ClusterDemotion {
   /** The Node is cordoned, so a reboot may follow. */
   CORDONED(64),

@@ -16,8 +16,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The IP that stands for each {@code together} service in the hash. It is the first of the file,
- * and stays when an edit removes that IP or puts another first: a new key would move the service.
+ * Remembers the IP that stands for each {@code together} service in the hash.
+ *
+ * <p>All IPs of such a service need one owner, so only one of them is hashed: the first of the
+ * file. Suppose that an operator removes that IP, or puts another first. A new key would give a new
+ * order of the nodes, and the whole service would move for no reason. So the old key stays. It also
+ * outlasts a restart, and a starting speaker adopts the key of its peers, so that all rank alike.
  */
 final class HashKeys {
   /** By IP. A service of one IP is listed too, because it may get a second. */

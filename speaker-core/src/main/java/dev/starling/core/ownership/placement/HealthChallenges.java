@@ -24,7 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges health challenges with the peers, for all services that have checks and an owner.
- * {@link HealthChange} has the rule.
+ *
+ * <p>Suppose that all hosts check one database, which fails. Each host notices at another point of
+ * its interval. Without challenges, the IP would move from the first host that notices to one that
+ * has not yet, and on again, although no host is better. So before a change of health moves an IP,
+ * the node asks its peers to repeat their checks.
+ *
+ * <p>{@link HealthChange} has that rule for one service, and {@link ChallengeAnswers} the peer's
+ * side. This class routes the results and the peers' fields to them, and sends their requests.
+ * SharedCheckSimTest and the script {@code shared-check} show that no IP moves.
  */
 public final class HealthChallenges {
   private final ChallengeAnswers answers = new ChallengeAnswers();
@@ -73,7 +81,7 @@ public final class HealthChallenges {
           stale = true;
         }
       }
-      case Event.ChecksRan result when guard.accepts(result.id()) -> {
+      case Event.ChecksRan result when guard.finish(result.id()) -> {
         answers.ran(result);
         for (HealthChange change : changes.values()) {
           change.ran(result.id());

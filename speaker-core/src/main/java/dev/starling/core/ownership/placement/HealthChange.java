@@ -19,10 +19,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when this node declares a change in the health of one service.
  *
- * <p>A failure counts at once for the IPs of other nodes, and a recovery for this node's own. That
- * moves no IP. The other half waits until the peers that it affects have answered a challenge with
- * fresh results. If an IP would then move, the node first repeats its own checks. A change that all
- * nodes see therefore leaves each owner ahead throughout.
+ * <p>Suppose that n1 and n2 check the same database, and it fails. The owner n1 notices first. If
+ * it declared that at once, the IP would move to n2, which is about to fail too. So n1 first sends
+ * a <i>challenge</i>, which has n2 repeat its checks. If n2 fails too, the IP stays. If n2 passes,
+ * n1 repeats its own checks, and only then gives the IP up. A recovery is the mirror image: n2 must
+ * not take the IP only because it was the first to see the database return.
+ *
+ * <p>So a failure counts at once for the IPs of other nodes, and a recovery for this node's own,
+ * because neither moves an IP. The other half waits for the peers that it affects, up to a
+ * deadline. A change that all nodes see therefore leaves each owner ahead throughout.
+ * SharedCheckSimTest and the script {@code shared-check} show this.
  *
  * <p>A <em>level</em> is 0 for a healthy node, the weight for a demoted one, and higher for an
  * excluded one.

@@ -18,8 +18,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The IPs with a failback time that this node served last. A hold lasts through a lost lease, a
- * lost quorum, settling and a merge. It ends only when another node has served the IP.
+ * The IPs with a failback time that this node served last. It declares them as its <i>holds</i>.
+ *
+ * <p>Suppose that the preferred n1 fails, and n2 takes its IP. When n1 returns, it must leave the
+ * IP to n2 until its failback time has passed, or for good with {@code failback: never}. The
+ * ranking has no memory, so n2's hold is what tells all members that n2 has the IP. Without it, the
+ * IP would return to n1 at once.
+ *
+ * <p>A hold lasts through a lost lease, a lost quorum, settling and a merge, or any short outage
+ * would return the IP too. It ends only when another node has served the IP. After a partition both
+ * n1 and n2 may hold one IP. They then compare their {@link Seniority}, and the junior gives its
+ * hold up. PlacementSimTest and the script {@code holder-restarts} show holds.
  */
 final class Holds {
   /** How long a hold outlasts a move to a node that declares none. */

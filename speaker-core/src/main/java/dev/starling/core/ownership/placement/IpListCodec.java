@@ -9,9 +9,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Writes a list of IPs compactly: a count (2 bytes), and for each IP one byte and the bytes in
- * which it differs from the IP before. That byte is 128 for IPv6, plus the number of shared leading
- * bytes. An IP from the same pool as the one before takes two bytes.
+ * Writes a list of IPs compactly, for the fields of a description. A description must fit into one
+ * message, and a node may declare thousands of IPs in it. In full length, far fewer would fit, and
+ * the settings for the others would have no effect.
+ *
+ * <p>A list is a count (2 bytes), and for each IP one byte and the bytes in which it differs from
+ * the IP before. That byte is 128 for IPv6, plus the number of shared leading bytes. An IP from the
+ * same pool as the one before takes two bytes.
  */
 public final class IpListCodec {
   private static final int IPV6 = 128;

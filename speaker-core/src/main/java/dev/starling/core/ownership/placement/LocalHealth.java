@@ -13,7 +13,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The health of each service on this node, from the plans and the results of the checks. */
+/**
+ * The health of each service on this node, from the plans and the results of the checks. The node's
+ * standing is derived from it, so without it a failing check would move no IP.
+ *
+ * <p>It also covers the times without a result. A starting speaker waits for its first results
+ * before it becomes a candidate, or it would claim IPs for an application that is down. A running
+ * service that gets a new name or a new check keeps its health until the first result, or a reload
+ * would move its IPs. A host that cannot add a service's addresses counts as demoted.
+ * PlacementStatusSimTest shows the first two.
+ */
 public final class LocalHealth {
   /**
    * The longest that a starting speaker waits for the first results of its checks. Each check has a

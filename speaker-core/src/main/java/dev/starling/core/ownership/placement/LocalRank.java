@@ -9,8 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers whether this node may get the traffic of an IP, from its health checks, its service
- * probes and its state in Kubernetes. Its standing, its shares and its routes all follow this
- * answer. {@link Standings} has that of each peer.
+ * probes and its state in Kubernetes.
+ *
+ * <p>A node gets traffic in three ways: as an owner, by a share of a balanced IP, and by a BGP
+ * route. All three follow this one answer. Otherwise a cordoned n1 could hand its IP over, and
+ * still attract the clients by its route. RouteRankSimTest and SharedBalanceSimTest show that.
+ * {@link Standings} has the same answer for each peer.
  */
 public final class LocalRank {
   private final LocalHealth health;

@@ -20,7 +20,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Derives this node's standing from its settings, its health and how long it has been fit. */
+/**
+ * Derives this node's {@link Standing} from its settings, its health and how long it has been fit.
+ * The peers know nothing else of these, so without it {@code prefer}, {@code failback} and the
+ * checks would have no effect.
+ *
+ * <p>Two of its rules prevent needless moves. When n1 returns or recovers, its failback time starts
+ * again, and it declares itself as not yet <i>stable</i>. It then ranks behind n2, which holds the
+ * IP. And when the owner n1 fails its checks, it declares itself slightly better than a node that
+ * fails them too: it is the <i>incumbent</i>. Otherwise the IP would move between two nodes of
+ * which neither serves. PlacementSimTest and PlacementStatusSimTest show both.
+ */
 final class LocalStanding {
 
   private final String node;
@@ -319,7 +329,7 @@ final class LocalStanding {
   private Bid bid(
       ServiceHealth state, Preference preference, boolean waits, long sinceNanos, long nowNanos) {
     Duration failback = Objects.requireNonNullElse(preference.failback(), Duration.ZERO);
-    boolean stable = !waits && (failback.isZero() || hasPassed(failback, sinceNanos, nowNanos));
+    boolean stable = !waits && (failback.isZero() || await(failback, sinceNanos, nowNanos));
     return new Bid(state, stable, Bid.position(node, preference.nodes()));
   }
 
@@ -329,7 +339,7 @@ final class LocalStanding {
     }
     long passed = 0;
     for (Duration time : sharedTimes) {
-      if (!hasPassed(time, fitNanos, nowNanos)) {
+      if (!await(time, fitNanos, nowNanos)) {
         return passed;
       }
       passed = time.toMillis();
@@ -337,8 +347,8 @@ final class LocalStanding {
     return Standing.LONG_AGO;
   }
 
-  /** Also notes when a time that has not passed yet will. */
-  private boolean hasPassed(Duration time, long sinceNanos, long nowNanos) {
+  /** Returns whether the time has passed, and else makes its end a deadline. */
+  private boolean await(Duration time, long sinceNanos, long nowNanos) {
     if (sinceNanos == Instants.NEVER || time.equals(Preference.NEVER)) {
       return false;
     }

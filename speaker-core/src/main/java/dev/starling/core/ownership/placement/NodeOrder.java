@@ -10,8 +10,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes for one IP, best first. An election mostly reads only the first, so the others are
- * sorted on demand. Any thread may read it.
+ * The nodes for one IP, best first: by rank, then by score, then by the generation in their
+ * allotments, and then in the order of the hash. Any thread may read it.
+ *
+ * <p>A change of one node's standing can affect every IP, and an election mostly reads only the
+ * first node of each. So this list finds the first in one pass, and sorts the others on demand.
+ * Sorting them all at once would delay a failover in a large cluster. NodeSorterTest checks the
+ * order.
  */
 final class NodeOrder extends AbstractList<String> {
   /** The rank of each node for the IPs that it declares nothing about; many IPs share one. */

@@ -15,7 +15,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sorts the same nodes for many IPs, and shares the work between them. For one thread. */
+/**
+ * Sorts the same nodes for many IPs by their standings, and shares the work between the IPs. For
+ * one thread.
+ *
+ * <p>This is where health, preference, holds and allotments change the plain order of the hash.
+ * Most nodes declare nothing about a given IP, so their ranks are computed once for all such IPs.
+ * After a change, only the nodes whose standing has changed are looked at again. Otherwise each
+ * description of a peer would cost a pass over all nodes for all IPs.
+ *
+ * <p>This node may have several standings that its peers have yet to acknowledge. It goes by the
+ * worst, so that it never claims an IP which a peer still keeps.
+ */
 public final class NodeSorter {
   private final Standings standings;
   private final String self;

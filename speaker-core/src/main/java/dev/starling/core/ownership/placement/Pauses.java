@@ -16,8 +16,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Hides the results of a paused service's checks and probes from the election. A pause applies only
- * on the owner, and makes it no better than healthy, so it never brings an IP to this node.
+ * Hides the results of a paused service's checks and probes from the election.
+ *
+ * <p>Suppose that an operator runs {@code starling pause} on the owner n1, and then stops the
+ * application for maintenance. Its checks fail, and without this class the IP would move to n2.
+ * During the pause n1 declares itself healthy, and a problem in the status says so.
+ *
+ * <p>A pause applies only on the owner, and makes it no better than healthy, so it never brings an
+ * IP to this node. It ends at its time, or when the IP has moved for another reason. PauseSimTest
+ * shows that.
  */
 final class Pauses {
   /** A speaker that has just settled may name another owner until its peers have acknowledged. */

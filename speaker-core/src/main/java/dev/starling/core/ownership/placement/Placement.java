@@ -30,7 +30,17 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Declares this node's standing to its peers, and collects theirs for the election. */
+/**
+ * Declares this node's <i>standing</i> to its peers, and collects theirs for the election. A
+ * standing is what a node says about its own rank: its health, its place in {@code prefer}, whether
+ * its failback time has passed, and the IPs that it holds. Without this part only the hash would
+ * choose the owners, even a node whose application is down.
+ *
+ * <p>Suppose that n1's file has {@code prefer: [n1, n2]}, and n2's already has {@code [n2, n1]}. If
+ * each ranked both nodes by its own file, both would claim the IP. Instead each declares only its
+ * own position, and all members sort the same declarations. PlacementSimTest shows that such files
+ * give one owner.
+ */
 public final class Placement implements Part, FieldSource {
 
   private static final Problem TOO_LARGE =

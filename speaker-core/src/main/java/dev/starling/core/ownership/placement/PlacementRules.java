@@ -8,7 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The placement settings that belong to a plan.
+ * The settings of a plan that change the order of the nodes: {@code prefer}, {@code failback},
+ * {@code together}, which services have checks, and this node's state in Kubernetes. The settings
+ * file and the Kubernetes planner both fill this record, so the core needs to know neither.
  *
  * @param defaults from this node's settings file, for every service without a value of its own
  * @param services by the name of the service; services without settings are missing. Services that

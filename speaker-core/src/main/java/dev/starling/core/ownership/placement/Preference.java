@@ -5,7 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings {@code prefer} and {@code failback}. A null value is taken from the defaults.
+ * The settings {@code prefer} and {@code failback}, of one service or as the defaults for all. They
+ * say which nodes should have an IP, and when it may return to them. A null value is taken from the
+ * defaults.
  *
  * @param nodes the preferred nodes, best first
  * @param failback how long a node that returns or recovers leaves an IP with its owner

@@ -7,9 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * Keeps an outage of this host's own network out of the health challenges. A run that overlaps a
- * firewall reload or a pause of the switch says nothing about the checked server, so it is repeated
- * afterwards. The deadline of the challenge bounds the repetitions.
+ * Keeps an outage of this host's own network out of the health challenges.
+ *
+ * <p>Suppose that n2 repeats a check for n1's challenge, just while n2 reloads its firewall. The
+ * run fails, but says nothing about the checked server. If it counted, the nodes would seem to
+ * differ in health, and an IP could move for nothing. So a run that overlaps a time in which this
+ * speaker hears no peer is repeated afterwards, at most three times. The deadline of the challenge
+ * bounds the wait. RerunGuardTest and SharedCheckSimTest show this.
  */
 final class RerunGuard {
   /** For this long after an outage, a failing verdict may still be its result. */
@@ -55,7 +59,7 @@ final class RerunGuard {
   }
 
   /** Takes the end of a rerun, and returns whether its result counts. */
-  boolean accepts(long id) {
+  boolean finish(long id) {
     Rerun rerun = open.get(id);
     if (rerun == null || !rerun.disturbed || rerun.repeats == REPEATS_MAX) {
       open.remove(id);

@@ -18,7 +18,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Reports the hosts whose files have other placement settings than this host's. */
+/**
+ * Reports the hosts whose files have other placement settings than this host's.
+ *
+ * <p>Suppose that an operator changes {@code prefer} on n1, and forgets n2. The IP still has one
+ * owner, because each node declares its own rank. But it may not be the node that the operator
+ * expects, and nothing else would show the mistake. So each node sends a digest of these settings,
+ * and a difference that lasts becomes a problem in the status. It changes no election.
+ * PlacementStatusSimTest shows the report.
+ */
 final class RulesComparison {
   private final SortedMap<String, Long> dueNanos = new TreeMap<>();
   private List<Problem> problems = List.of();

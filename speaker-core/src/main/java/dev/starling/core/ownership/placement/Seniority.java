@@ -13,8 +13,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 
 /**
- * How a node served its held IPs before the last merge. Of two nodes that hold one IP, the junior
- * gives its hold up. Immutable.
+ * How a node served its held IPs before the last merge. Immutable.
+ *
+ * <p>A <i>hold</i> lets the node that served an IP last keep it despite {@code prefer} or the hash.
+ * Suppose that n1 is cut off, and n2 and n3 give its IP to n2. When the partition heals, both n1
+ * and n2 hold the IP. Without a comparison the hash would break the tie, and could take the IP from
+ * n2, which the clients use. So each declares this record, and the junior gives its hold up:
+ * service with a quorum counts most, and then the later takeover. SeniorityTest has the order.
  *
  * <p>On the wire: the generation (4 bytes), the usual level (1 byte), and for each level a list of
  * the IPs that have it instead.

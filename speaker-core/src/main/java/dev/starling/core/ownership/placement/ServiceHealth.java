@@ -1,6 +1,12 @@
 package dev.starling.core.ownership.placement;
 
-/** What the health checks of a service say about this node, best first. */
+/**
+ * What the health checks of a service say about this node, best first.
+ *
+ * <p>A failing check only demotes a node by default, so that some node still answers for the IP
+ * when the checks fail everywhere. Exclusion is for a service that must rather have no owner than a
+ * wrong one.
+ */
 public enum ServiceHealth {
   /** Every check passes, or the service has none. */
   HEALTHY,

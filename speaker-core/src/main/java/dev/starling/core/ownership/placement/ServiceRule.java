@@ -4,7 +4,9 @@ import dev.starling.election.ServiceIp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The placement settings of one service.
+ * The placement settings of one service: which nodes it prefers, whether its IPs stay together, how
+ * it ranks a node before the first result of its checks, and how it is taken over. The plan has one
+ * for each service that sets any of these, and the node derives its bid for the service from it.
  *
  * @param leader with {@code together}, the IP by which all IPs of the service are elected
  * @param untested the health before the first result of the service's checks; {@link

@@ -15,7 +15,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node declares about its rank. Immutable, and equal if the bytes are.
+ * What one node declares about its rank: a {@link Bid} for each IP, and the IPs that it holds.
+ * Immutable, and equal if the bytes are.
+ *
+ * <p>All members elect from these declarations, so they must all read the same. A standing is
+ * therefore always parsed from its bytes, also on the node that made it. Suppose that n1 has more
+ * entries than fit into a message. If n1 elected by all of them, and n2 by those that arrived, both
+ * could win one IP. StandingTest pins the format.
  *
  * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), a digest of the settings (4
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of

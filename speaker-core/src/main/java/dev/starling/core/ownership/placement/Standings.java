@@ -19,11 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standings of all nodes, and the order that follows from them. Immutable.
+ * The standings of all nodes, and the order that follows from them. Immutable. The election ranks
+ * the nodes for each IP from this snapshot, and the status explains that order from it.
  *
- * <p>A peer may still elect by an earlier standing of this node. This node therefore goes by the
- * worst of those for each IP: it releases an IP at once, and claims one only after the peers have
- * acknowledged the reason.
+ * <p>A peer may still elect by an earlier standing of this node. Suppose that n1 recovers and now
+ * outranks the owner n2, which has not heard that yet. If n1 went by its latest standing, both
+ * would answer. This node therefore goes by the worst of those standings for each IP: it releases
+ * an IP at once, and claims one only after the peers have acknowledged the reason. PlacementSimTest
+ * shows that flapping checks never give two owners.
  */
 public final class Standings {
   private static final List<Standing> UNDECLARED = List.of(Standing.NEUTRAL);

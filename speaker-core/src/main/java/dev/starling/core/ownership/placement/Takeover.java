@@ -3,6 +3,10 @@ package dev.starling.core.ownership.placement;
 /**
  * How another node takes a service over from its owner.
  *
+ * <p>An ordinary IP moves as soon as its owner has left the view. That is too early for a database,
+ * whose old primary may only be cut off, and must stop first. This record carries the settings for
+ * such services to the parts in {@code absence}, which delay the claim and decide the promotion.
+ *
  * @param delayNanos how long the IPs wait for an owner that has left the view without a word
  * @param promotes whether {@code onClaim} makes a primary, which needs a quorum
  * @param checksStandby whether a check with {@code when: standby} tells if a standby is fit

@@ -7,7 +7,15 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** This node's latest standing, and each earlier one that a peer may still elect by. */
+/**
+ * This node's latest standing, and each earlier one that a peer may still elect by.
+ *
+ * <p>Suppose that n1 recovers, and its new standing wins an IP from n2. n2 answers until that
+ * standing arrives. So n1 keeps its earlier standing too, and elects by the worse of the two until
+ * all peers have acknowledged. Otherwise both would answer in between. An earlier standing also
+ * ends after a deadline, so that a silent peer cannot block a claim. PlacementSimTest shows this
+ * with flapping checks.
+ */
 final class UnacknowledgedStandings {
   private static final int EARLIER_MAX = 16;
 

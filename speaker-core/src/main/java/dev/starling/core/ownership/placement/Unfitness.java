@@ -2,7 +2,13 @@ package dev.starling.core.ownership.placement;
 
 import org.jspecify.annotations.Nullable;
 
-/** The one reason why a node ranks after others: as an owner, for a share and for a route. */
+/**
+ * The one reason why a node ranks after others: as an owner, for a share and for a route.
+ *
+ * <p>A node may have several flaws at once, such as a cordon and a failed service probe. This type
+ * picks the one that decides, and has its released words. So the status of an IP and that of its
+ * route give the operator the same cause.
+ */
 public enum Unfitness {
   PROBE_FAILED("PROBE_FAILED", "probeFailed"),
   PROBE_PENDING("PROBE_PENDING", "probePending"),

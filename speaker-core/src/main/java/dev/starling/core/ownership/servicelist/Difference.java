@@ -19,8 +19,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how a peer's file differs from this node's. The comparison goes through every IP, so it is
- * made when it is first asked for, which one thread outside the loop does.
+ * Says in words how a peer's settings file differs from this node's: which IPs either lacks, and
+ * which services have other settings. Without it, an operator would only learn that two digests
+ * differ.
+ *
+ * <p>The comparison goes through every IP, which would delay the event loop. So it is made when it
+ * is first asked for, which one thread outside the loop does.
  */
 final class Difference implements Supplier<Problem> {
   private static final int EXAMPLES_MAX = 5;

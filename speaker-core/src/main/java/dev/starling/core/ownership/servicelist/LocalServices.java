@@ -17,7 +17,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The services of this node's file, reduced to ranges and digests. Immutable. */
+/**
+ * The services of this node's file, reduced to ranges of consecutive IPs and digests. Immutable.
+ *
+ * <p>Each host tells its peers which IPs its file lets it own, so that none is elected for an IP
+ * that it does not know. A list of thousands of single IPs would not fit into a description, so
+ * this class merges neighbours with equal settings. The digest lets a peer with the same file skip
+ * the comparison.
+ */
 final class LocalServices {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;

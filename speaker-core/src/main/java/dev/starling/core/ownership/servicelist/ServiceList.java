@@ -9,7 +9,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of one member's file, as ranges of consecutive IPs with equal settings.
+ * The services of one member's file, as ranges of consecutive IPs with equal settings. It travels
+ * in that member's description.
+ *
+ * <p>Suppose that an operator adds an IP to n1's file, but not yet to n2's. By the hash, n1 may
+ * elect n2, which knows nothing of the IP, and so no node would answer. From n2's list, n1 learns
+ * which IPs n2 <i>refuses</i>, and leaves n2 out of their election. ServiceListTest pins the
+ * format.
  *
  * <p>On the wire: {@code digest} (8 bytes), the number of expected nodes (2 bytes) and their digest
  * (4 bytes), {@code complete} (1 byte), the number of ranges (2 bytes), and each range: first and

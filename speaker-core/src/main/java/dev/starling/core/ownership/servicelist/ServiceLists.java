@@ -34,6 +34,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends this node's service list, and derives from the peers' lists which nodes refuse which IPs.
  * It does nothing for a plan that does not come from a file.
+ *
+ * <p>An edit reaches the hosts one at a time. Suppose that n1's file has a new IP, which n2's
+ * lacks. If n1 elected n2 for it, no node would answer. So a node is no candidate for an IP that
+ * its own file does not let it own. When n2 gets a unique IP into its file later, it waits until
+ * the peers have acknowledged its new list, because n1 may still serve that IP.
+ *
+ * <p>A difference that lasts becomes a problem in the status. DifferingFilesSimTest shows that
+ * every IP has one owner that knows it.
  */
 public final class ServiceLists implements Part, FieldSource {
   /** Tells the peers that this node's list is empty on purpose. */

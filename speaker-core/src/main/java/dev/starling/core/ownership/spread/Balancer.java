@@ -14,8 +14,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Assigns units to the nodes with the least load. Ties go to the lowest index, so that members
- * which have seen only a part of the result compute the same rest.
+ * Assigns IPs to the nodes with the least load, for the even spread: new IPs, IPs that move to an
+ * emptier node, and the standby of each IP. A <i>unit</i> is an IP with those that must share its
+ * owner, and a node's load is its number of units.
+ *
+ * <p>Every member runs this on the same declarations, and takes only what it gives to that member
+ * itself. Ties go to the lowest index, so that members which have seen only a part of the result
+ * compute the same rest. Otherwise n1 and n2 would both take one IP, and leave another.
+ * BalancerTest covers it.
  */
 final class Balancer {
   /** Whether a unit may move between two nodes. */

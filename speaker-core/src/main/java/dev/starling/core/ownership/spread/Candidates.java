@@ -15,6 +15,10 @@ import java.util.function.Predicate;
 /**
  * The candidates for an IP, in tiers of equal health, preference and score. A node is its index in
  * the sorted list of members. Many IPs share one object.
+ *
+ * <p>The even spread may only choose within the best tier, because the election puts health and
+ * {@code prefer} before it. Suppose that n3 is empty because it fails its checks. Without the
+ * tiers, it would keep declaring IPs that it cannot win, and the healthy nodes would stay uneven.
  */
 final class Candidates {
   private record Ranked(int node, int rank, long score) {}

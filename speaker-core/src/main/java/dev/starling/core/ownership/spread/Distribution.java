@@ -15,7 +15,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** The units and the load of each member at one moment. Members with the same inputs agree. */
+/**
+ * Which member has which IPs at one moment, and how many, as their allotments declare it. The even
+ * spread makes each of its choices from such a snapshot.
+ *
+ * <p>It counts what is declared, and not what this node's own election says, so members with the
+ * same descriptions agree. Otherwise they would undo each other's choices. IPs that must share an
+ * owner count as one {@link Unit}.
+ */
 final class Distribution {
   /** In the order of their IPs. */
   final List<Unit> units = new ArrayList<>();

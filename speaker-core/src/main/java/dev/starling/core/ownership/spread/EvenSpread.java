@@ -32,7 +32,18 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The speaker's part for {@code spread: even}. It does nothing without that setting. */
+/**
+ * The speaker's part for {@code spread: even}. It does nothing without that setting.
+ *
+ * <p>By the hash alone, n1 may own five of six IPs and n2 one. This part evens that out. It takes
+ * each new IP on the node with the fewest, moves IPs to a node that has joined, and names itself as
+ * the standby for a fair part of each peer's IPs, so that a failover is even too.
+ *
+ * <p>If each node computed the whole assignment, an IP would have two owners while their lists of
+ * IPs differ. So each node only declares its own {@link Allotment}, and the ordinary election
+ * follows those. The part rests while a member lacks the setting, and moves nothing while the group
+ * is disturbed. SpreadSimTest shows that it moves as few IPs as possible.
+ */
 public final class EvenSpread implements Allotter, ClaimRuleSource {
   /** A review goes through all IPs, so it follows a failover and does not delay it. */
   private static final long REVIEW_NANOS = 1_000_000_000L;
@@ -271,7 +282,8 @@ public final class EvenSpread implements Allotter, ClaimRuleSource {
   private void placeNewIps(long nowNanos) {
     if (ownership.isEstablished() && !awaitsMembers(nowNanos)) {
       Distribution all = distribution();
-      List<Unit> taken = usable(Balancer.place(all, newIps.open(all), all.nodes.indexOf(node)));
+      List<Unit> taken =
+          usable(Balancer.place(all, newIps.retainOpen(all), all.nodes.indexOf(node)));
       local.take(taken, nowNanos);
       newIps.taken(taken);
       declare(local.allotment(), nowNanos);

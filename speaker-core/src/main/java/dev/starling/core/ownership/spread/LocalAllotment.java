@@ -17,9 +17,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * This node's allotment. An IP stays in it until another owner declares that IP, so the owners
- * survive an outage of the whole network. Generations are a Lamport clock: a later owner has a
- * higher one.
+ * The IPs that this node declares as its own under the even spread, and those for which it stands
+ * by.
+ *
+ * <p>Generations are a Lamport clock: a node that takes an IP declares it with a higher one than
+ * any that it has seen, and so wins it. An IP stays in the allotment until another owner has
+ * declared it. Suppose that the whole network fails, and n1 stops serving. If it dropped its IPs
+ * then, they would all be dealt out afresh when the network returns. SpreadSimTest shows that the
+ * owners outlast such an outage.
  */
 final class LocalAllotment {
   /** A node that takes an IP is its owner after the wait for acknowledgements, at the latest. */

@@ -17,8 +17,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The IPs that a plan has added, until a node declares them. The winner of the hash leaves them
- * alone meanwhile, so that each goes straight to the node with the least load.
+ * The IPs that a plan has added, until a node declares them under the even spread.
+ *
+ * <p>Suppose that n1 wins a new IP by hash, but n2 has the least load. n1 leaves the IP alone
+ * meanwhile, so that it goes straight to n2. Otherwise each new Service would be announced by one
+ * node, and move a moment later. The wait ends after 3 s, and the hash decides after all, so a node
+ * that never sees the IP cannot keep it unserved. SpreadSimTest shows this.
  */
 final class NewIps {
   /** By IP: when the hash decides after all; {@link Instants#NEVER} while the group forms. */
@@ -57,7 +61,7 @@ final class NewIps {
   }
 
   /** Returns the new units that no node has declared, and forgets all others. */
-  List<Unit> open(Distribution all) {
+  List<Unit> retainOpen(Distribution all) {
     List<Unit> open =
         all.units.stream()
             .filter(unit -> unit.owner == Unit.NONE && endNanos.containsKey(unit.ip()))

@@ -15,9 +15,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides when this node takes IPs from live owners. From a node with another candidacy it takes
- * only IPs that it has missed out on. Otherwise a new service, or a failure, that only some nodes
- * can serve would move unrelated IPs.
+ * Decides when this node takes IPs from live owners, for the even spread.
+ *
+ * <p>Suppose that n3 returns after a failure, and has no IP. It takes some from the fullest nodes,
+ * or the spread would stay uneven for good. Each such move disturbs clients, so two reviews in a
+ * row must choose it, and it waits at least 3 s and the failback time.
+ *
+ * <p>From a node that is a candidate for other IPs than this one, it takes only IPs that it has
+ * missed out on. Otherwise a new service, or a failure, that only some nodes can serve would move
+ * unrelated IPs. SpreadSimTest shows both.
  */
 final class Rebalancing {
   /** The least wait: by then all members have seen the same plan. */

@@ -5,7 +5,14 @@ import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 
-/** An IP with the IPs that must share its owner, as the allotments of the members declare it. */
+/**
+ * What the even spread counts and moves as one: an IP with the IPs that must share its owner.
+ * Without it, the two IPs of a dual-stack Service would count twice, and could be given to
+ * different nodes.
+ *
+ * <p>Its owner and its standby are those that the allotments of the members declare, each as an
+ * index into the sorted members.
+ */
 final class Unit {
   static final int NONE = -1;
 

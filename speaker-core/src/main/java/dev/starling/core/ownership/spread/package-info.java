@@ -1,6 +1,9 @@
 /**
- * Decides which IPs this node declares under {@code spread: even}. The election follows the
- * declarations, so a wrong decision here costs a move, and never gives an IP two owners. Pure.
+ * Decides which IPs this node declares under {@code spread: even}. Start reading at {@code
+ * EvenSpread}.
+ *
+ * <p>The election follows the declarations, so a wrong decision here costs a move, and never gives
+ * an IP two owners. Pure.
  */
 @NullMarked
 package dev.starling.core.ownership.spread;

@@ -5,7 +5,15 @@ import static dev.starling.core.step.time.Instants.NEVER;
 import dev.starling.core.Event;
 import dev.starling.core.step.time.Instants;
 
-/** This node's own contact with the plan source. */
+/**
+ * This node's own contact with the source of its plan, the API server.
+ *
+ * <p>A node that has missed changes must yield its IPs, but a mere reconnect must move nothing. So
+ * this class reports an outage to the peers only after 14 s of silence. When the source is back, a
+ * node that has yielded waits 5 s for the missed changes, or it would elect by its old plan once
+ * more. And it may judge its peers only after 15 s: after an outage of all, n1 would otherwise take
+ * n2 for stale only because n2 reconnects later. StalePlanSimTest shows this.
+ */
 final class SourceContact {
   /** A ping finds a dead connection after 13 s, and a new one may reach another server. */
   static final long SILENCE_NANOS = 14_000_000_000L;
@@ -39,23 +47,24 @@ final class SourceContact {
 
   void update(boolean yields, long nowNanos) {
     deadlineNanos = NEVER;
-    steady = last.connected() && hasCome(sinceNanos + RECONNECT_NANOS, nowNanos);
+    steady = last.connected() && await(sinceNanos + RECONNECT_NANOS, nowNanos);
     if (last.connected()) {
-      if (!yields || hasCome(sinceNanos + CATCH_UP_NANOS, nowNanos)) {
+      if (!yields || await(sinceNanos + CATCH_UP_NANOS, nowNanos)) {
         silentSeconds = 0;
       }
       return;
     }
     long heard = last.heardNanos();
     if (silentSeconds == 0
-        && hasCome((heard == NEVER ? sinceNanos : heard) + SILENCE_NANOS, nowNanos)) {
+        && await((heard == NEVER ? sinceNanos : heard) + SILENCE_NANOS, nowNanos)) {
       long seconds =
           heard == NEVER ? Long.MAX_VALUE : Math.ceilDiv(nowNanos - heard, 1_000_000_000L);
       silentSeconds = (int) Math.min(seconds, SourceReport.SILENT_SECONDS_MAX);
     }
   }
 
-  private boolean hasCome(long dueNanos, long nowNanos) {
+  /** Returns whether the time has come, and else makes it a deadline. */
+  private boolean await(long dueNanos, long nowNanos) {
     boolean come = Instants.hasCome(dueNanos, nowNanos);
     deadlineNanos = come ? deadlineNanos : Instants.earlier(deadlineNanos, dueNanos);
     return come;

@@ -12,7 +12,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member tells its peers while a node is without the plan source.
+ * What a member tells its peers while a node is without the source of the plan, the API server. It
+ * is a field of the description.
+ *
+ * <p>Suppose that n1 has lost the API server. It cannot know whether it has missed a change, but n2
+ * can. So n1 reports its silence, n2 replies with a <i>grant</i> of the IPs that n1 may keep, and
+ * n1 reports that it yields the others. Only then does n2 claim them. Without this exchange, the
+ * two would elect by different plans, and an IP could have two owners or none.
  *
  * <p>On the wire: a byte of flags (1 yields), the silence (2 bytes), a list of IPs, the number of
  * grants (2 bytes), and for each the node's hash (8 bytes) and a list of IPs.

@@ -16,7 +16,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Applies "a stale node is the last resort" to each IP of this node's plan. */
+/**
+ * Makes a node with a stale plan the last resort for each IP.
+ *
+ * <p>Suppose that n1 has missed changes from the API server. It may announce an IP for Pods that
+ * are gone, so n2 should take its IPs. But if n1 is the only node that can serve an IP, a doubtful
+ * owner is better than none. This class finds those IPs, which the peers <i>grant</i> to n1, and
+ * takes n1 out of the election for all others. StalePlanSimTest shows that.
+ */
 record StaleElection(SortedMap<ServiceIp, IpRanking> rankings, SortedMap<String, NodeFacts> facts) {
 
   /** Returns the IPs that one of {@code stale} wins although they rank last, with the winner. */

@@ -16,7 +16,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Reads the peers' reports, and finds the peers that have missed a change. */
+/**
+ * Reads the peers' reports, and finds the peers that have missed a change of the plan.
+ *
+ * <p>Suppose that n1 reports that it has lost the API server. That alone is no reason to move its
+ * IPs: nothing may have changed, or the server may be down for all. So n2 takes n1 for stale only
+ * if it has itself seen a change since n1's outage began, and has heard the server after n1's
+ * report. Without the first, a harmless outage would move IPs. Without the second, an outage of the
+ * API server would move them to whichever node notices it last. StalePlanSimTest shows both.
+ */
 final class StalePeers {
   /** Covers the way of a report, and a change that reaches the nodes at different times. */
   private static final int MARGIN_SECONDS = 1;

@@ -29,9 +29,17 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a node with a stale plan yield. The node reports that it is without the source; a peer that
- * has seen a change since then grants it the IPs that no other node can serve; the node releases
- * all others and reports that it yields; then its peers claim them.
+ * Makes a node with a stale plan yield its IPs to its peers.
+ *
+ * <p>Suppose that n1 loses the API server, and a Service's Pods then move to n2. By its old plan n1
+ * still owns the IP, and by the new plan n2 does. Both would answer, and n1 would drop its clients'
+ * packets.
+ *
+ * <p>So n1 reports that it is without the source. n2, which has seen a change since then,
+ * <i>grants</i> it the IPs that no other node can serve. n1 releases all others, and reports that
+ * it yields. Only then does n2 claim them. When n1 has caught up, it waits for the peers'
+ * acknowledgements before it takes IPs back. StalePlanSimTest shows each step, and that an outage
+ * of all nodes moves nothing.
  */
 public final class StalePlans implements ElectionPart, FieldSource {
   private static final Problem YIELDS =

@@ -19,9 +19,9 @@ class PeerFailuresTest {
   @Test
   void theSuccessorCountsOnceAndReportsUntilThePeerAgrees() {
     leave(new Count(3, 1, false));
-    assertThat(peers.serve(Map.of(IP, "n3"), 0)).isFalse();
-    assertThat(peers.serve(Map.of(IP, "n1"), 0)).isTrue();
-    assertThat(peers.serve(Map.of(IP, "n1"), 0)).isFalse();
+    assertThat(peers.countTakeovers(Map.of(IP, "n3"), 0)).isFalse();
+    assertThat(peers.countTakeovers(Map.of(IP, "n1"), 0)).isTrue();
+    assertThat(peers.countTakeovers(Map.of(IP, "n1"), 0)).isFalse();
     assertThat(told()).containsExactly(new Count(4, 2, true));
     assertThat(peers.reports(Map.of("n2", new Count(4, 2, true)))).isEmpty();
     assertThat(peers.reports(Map.of())).as("while the peer is absent").isEmpty();
@@ -41,14 +41,14 @@ class PeerFailuresTest {
     leave(Count.NONE);
     peers.observe(true, false, 0);
     peers.observe(true, true, SECOND);
-    assertThat(peers.serve(Map.of(IP, "n1"), SECOND)).isFalse();
+    assertThat(peers.countTakeovers(Map.of(IP, "n1"), SECOND)).isFalse();
   }
 
   @Test
   void anIpThatMovesInTheMergeIsNoFailure() {
     leave(Count.NONE);
     peers.heard(PEER);
-    assertThat(peers.serve(Map.of(IP, "n1"), 0)).isFalse();
+    assertThat(peers.countTakeovers(Map.of(IP, "n1"), 0)).isFalse();
   }
 
   private void leave(Count declared) {

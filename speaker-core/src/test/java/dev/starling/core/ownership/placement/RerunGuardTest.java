@@ -16,7 +16,7 @@ class RerunGuardTest {
   @Test
   void anUndisturbedRunCounts() {
     assertThat(send(0)).containsExactly(QUICK);
-    assertThat(guard.accepts(1)).isTrue();
+    assertThat(guard.finish(1)).isTrue();
     assertThat(repeats()).isEmpty();
   }
 
@@ -24,13 +24,13 @@ class RerunGuardTest {
   void aRunThatOverlapsAnOutageIsRepeatedAfterIt() {
     send(0);
     guard.follow(true, 1);
-    assertThat(guard.accepts(1)).isFalse();
+    assertThat(guard.finish(1)).isFalse();
     assertThat(repeats()).isEmpty();
 
     guard.follow(false, 2);
     assertThat(repeats()).containsExactly(THOROUGH);
     assertThat(repeats()).isEmpty();
-    assertThat(guard.accepts(1)).isTrue();
+    assertThat(guard.finish(1)).isTrue();
   }
 
   @Test
@@ -47,7 +47,7 @@ class RerunGuardTest {
     for (int run = 1; run <= 4; run++) {
       guard.follow(true, run);
       guard.follow(false, run);
-      assertThat(guard.accepts(1)).isEqualTo(run == 4);
+      assertThat(guard.finish(1)).isEqualTo(run == 4);
       assertThat(repeats()).hasSize(run == 4 ? 0 : 1);
     }
   }
