@@ -7,6 +7,7 @@ import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.WithheldReason;
+import dev.starling.kube.pipeline.PlanFeatures;
 import dev.starling.kube.write.rules.ServiceEvent;
 import dev.starling.kube.write.rules.WriteKind;
 import dev.starling.kube.write.rules.WriteNote;
@@ -61,6 +62,7 @@ final class KubernetesPageTest {
     Stream.of(FaultReason.values()).map(Enum::name).forEach(words::add);
     Stream.of(ServiceEvent.Reason.values()).map(ServiceEvent.Reason::text).forEach(words::add);
     words.addAll(ModelRules.DEFAULTS.annotations());
+    words.addAll(PlanFeatures.annotations());
 
     assertThat(rowsOfWords()).containsAll(words);
   }

@@ -47,15 +47,6 @@ public record ModelRules(
   public static final String SOURCE_RANGES_ANNOTATION =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-  /** The annotation of a Service that turns {@code balance} on or off. */
-  public static final String BALANCE_ANNOTATION = "starling.dev/balance";
-
-  /** The annotation of a balanced Service that chooses its hash. */
-  public static final String BALANCE_HASH_ANNOTATION = "starling.dev/balance-hash";
-
-  /** The annotation of a Service or an IPAddressPool that names the routers for replies. */
-  public static final String GATEWAY_ANNOTATION = "starling.dev/gateway";
-
   /** The annotation of an IPAddressPool with the protocols that keep no lost advertisement. */
   public static final String WITHDRAW_ANNOTATION = "starling.dev/withdraw";
 
@@ -96,9 +87,6 @@ public record ModelRules(
     names.add(CONNECTIONS_DRAIN_ANNOTATION);
     names.add(CONNECTIONS_RESET_ANNOTATION);
     names.add(SOURCE_RANGES_ANNOTATION);
-    names.add(BALANCE_ANNOTATION);
-    names.add(BALANCE_HASH_ANNOTATION);
-    names.add(GATEWAY_ANNOTATION);
     names.add(WITHDRAW_ANNOTATION);
     if (nodes.drainAnnotation() != null) {
       names.add(nodes.drainAnnotation());

@@ -132,6 +132,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
     this.access = access;
     this.listeners = listeners;
     annotations = new TreeSet<>(ClusterRules.rules(config).annotations());
+    annotations.addAll(PlanFeatures.annotations());
     String file = config.cacheFile();
     known = new SnapshotFallback(file == null ? null : Path.of(file), this::deliver);
     thread = new GuardedExecutor("kube", listeners.broken);

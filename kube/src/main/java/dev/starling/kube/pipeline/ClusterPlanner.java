@@ -7,8 +7,6 @@ import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.core.ownership.placement.PlacementRules;
-import dev.starling.core.ownership.spread.SpreadPlan;
-import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.BgpSettings;
 import dev.starling.core.step.links.LinkPolicy;
@@ -29,10 +27,10 @@ import dev.starling.kube.plan.CheckedSnapshot;
 import dev.starling.kube.plan.ClusterRules;
 import dev.starling.kube.plan.ConnectionPlanner;
 import dev.starling.kube.plan.CordonRule;
-import dev.starling.kube.plan.GatewayPlanner;
 import dev.starling.kube.plan.IgnoredAnnotations;
 import dev.starling.kube.plan.PingPlan;
 import dev.starling.kube.plan.PlacementPlanner;
+import dev.starling.kube.plan.PlanAddition;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Planner;
 import dev.starling.kube.plan.ServiceProbePlanner;
@@ -47,8 +45,6 @@ import dev.starling.membership.Peer;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.balance.BalanceSettings;
-import dev.starling.settings.config.spread.SpreadSettings;
 import dev.starling.settings.plan.PlanTargets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -111,7 +107,7 @@ public final class ClusterPlanner {
   private @Nullable ServiceOwners recorded;
   private Map<String, String> warnings = Map.of();
   private ConnectionPlanner.Result connections = ConnectionPlanner.Result.NONE;
-  private GatewayPlanner.Result gateways = GatewayPlanner.Result.NONE;
+  private PlanAddition added = PlanAddition.NONE;
   private boolean begun;
   private boolean doubting;
   private final UnplannedLog log;
@@ -286,7 +282,8 @@ public final class ClusterPlanner {
     ServiceOwners next = OwnershipRecord.warned(plain, uids, warnings);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);
-    records.ignored(now.leader() ? gateways.ignoredWith(connections.ignored()) : Map.of());
+    records.ignored(
+        now.leader() ? IgnoredAnnotations.join(connections.ignored(), added.ignored()) : Map.of());
   }
 
   /** What is not announced as the cluster asks. */
@@ -318,22 +315,19 @@ public final class ClusterPlanner {
     var keeper =
         new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
-            new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset),
-            new ConnectionPlanner.Setting<>(
-                BalanceSettings.coversLocalServices(kubernetes), BalanceSettings::parseFlag),
-            BalanceSettings::parseHashesClient);
-    boolean keeps = keeper.isNeeded(known);
-    GatewayPlanner replies = ClusterRules.gateways(kubernetes);
-    boolean admits =
-        keeps
-            || config.serviceProbes()
-            || replies.isNeeded(known)
-            || !inputs.rules().kept().isEmpty();
+            new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset));
+    boolean keeps = keeper.isNeeded(known) || PlanFeatures.needServices(kubernetes, known);
+    boolean admits = keeps || config.serviceProbes() || !inputs.rules().kept().isEmpty();
+
     BgpPlanner.Result result = resolve(inputs, kubernetes, admits);
-    gateways = replies.plan(known, result.admitted());
+    added = PlanFeatures.plan(config, known, result.admitted());
     connections =
         keeps
-            ? keeper.plan(known, result.admitted(), result.planned().verdicts(), config.node())
+            ? keeper.plan(
+                known,
+                result.admitted(),
+                PlanFeatures.extendConnections(kubernetes, known, result.planned().verdicts()),
+                config.node())
             : ConnectionPlanner.Result.NONE;
     Resolution resolved = result.resolution();
     located.accept(resolved.peers());
@@ -343,7 +337,7 @@ public final class ClusterPlanner {
     PlacementPlanner.Result placement =
         PlacementPlanner.plan(known, next, config.defaults(), CommandValues::failback);
     unplanned =
-        Stream.of(next.unplanned(), placement.faults(), connections.faults(), gateways.faults())
+        Stream.of(next.unplanned(), placement.faults(), connections.faults(), added.faults())
             .flatMap(List::stream)
             .sorted()
             .toList();
@@ -359,7 +353,7 @@ public final class ClusterPlanner {
       if (proxyChecks != null) {
         Predicate<ServiceIp> leaves = leavesCordon(known, result.admitted(), kubernetes);
         demotions = proxyChecks.demotions(known, next, leaves);
-        kept = proxyChecks.withholdWeights(known, kept, leaves);
+        kept = proxyChecks.withholdFlows(known, kept, leaves);
       }
       var rules =
           new PlacementRules(
@@ -482,7 +476,7 @@ public final class ClusterPlanner {
             /* reservesHostAddresses= */ true,
             Map.of(),
             Map.of(),
-            gateways.gateways(),
+            added.replyRouters(),
             Set.of(),
             withoutPool);
     var change =
@@ -497,7 +491,7 @@ public final class ClusterPlanner {
             kept,
             orders,
             probes,
-            FeatureValues.NONE.with(new SpreadPlan(SpreadSettings.isEven(config))));
+            added.features());
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

@@ -46,7 +46,10 @@ public record PlanInputs(
       KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
       ModelRules rules = ClusterRules.rules(kubernetes);
       Configuration written =
-          Configuration.of(snapshot.metalLb(), bgp, BgpInputs.advertisedPools(kubernetes));
+          Configuration.of(
+              snapshot.metalLb(),
+              bgp,
+              BgpInputs.advertisedPools(kubernetes, PlanFeatures::annotationsOf));
       EditGate.Passed passed = gate.review(written, snapshot, rules);
       Configuration accepted = passed.outcome().accepted().configuration();
       if (assign != null && passed.fresh()) {

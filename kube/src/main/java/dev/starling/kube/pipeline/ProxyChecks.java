@@ -5,8 +5,8 @@ import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.plan.BalanceWaits;
 import dev.starling.kube.plan.DemotionPlanner;
+import dev.starling.kube.plan.FlowWaits;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.ProxyWaits;
 import dev.starling.kube.plan.ProxyWaits.Answer;
@@ -19,6 +19,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,7 +39,7 @@ public final class ProxyChecks implements AutoCloseable {
   private final Runnable replan;
   private final LongSupplier clock;
   private final GuardedExecutor thread;
-  private final BalanceWaits weights;
+  private final List<FlowWaits> flowWaits;
   private boolean asking;
   private boolean delaying;
 
@@ -49,7 +50,7 @@ public final class ProxyChecks implements AutoCloseable {
       LongSupplier clock,
       Consumer<Throwable> fatalErrors) {
     this.node = node;
-    weights = new BalanceWaits(node);
+    flowWaits = PlanFeatures.newWaits(node);
     this.address = address;
     this.replan = replan;
     this.clock = clock;
@@ -67,16 +68,21 @@ public final class ProxyChecks implements AutoCloseable {
     return demotions;
   }
 
-  /** See {@link BalanceWaits#apply}. Call it after {@link #demotions}. */
-  synchronized Map<ServiceIp, ConnectionRule> withholdWeights(
+  /** See {@link FlowWaits#apply}. Call it after {@link #demotions}. */
+  synchronized Map<ServiceIp, ConnectionRule> withholdFlows(
       Snapshot snapshot, Map<ServiceIp, ConnectionRule> rules, Predicate<ServiceIp> leavesCordon) {
     KubeNode own = snapshot.nodes().get(node);
     boolean cordoned = own != null && own.unschedulable();
-    var result =
-        weights.apply(rules, ip -> cordoned && leavesCordon.test(ip), waits, clock.getAsLong());
-    if (!delaying && weights.remainingNanos() > 0) {
+    Map<ServiceIp, ConnectionRule> result = rules;
+    for (FlowWaits each : flowWaits) {
+      result =
+          each.apply(result, ip -> cordoned && leavesCordon.test(ip), waits, clock.getAsLong());
+    }
+    OptionalLong nextNanos =
+        flowWaits.stream().mapToLong(FlowWaits::remainingNanos).filter(it -> it > 0).min();
+    if (!delaying && nextNanos.isPresent()) {
       delaying = true;
-      thread.schedule(this::endDelay, TimeUnit.NANOSECONDS.toMillis(weights.remainingNanos()) + 1);
+      thread.schedule(this::endDelay, TimeUnit.NANOSECONDS.toMillis(nextNanos.getAsLong()) + 1);
     }
     return result;
   }

@@ -9,18 +9,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the annotations for connections and balance, and collects those that are ignored. */
-final class AnnotationValues {
+public final class AnnotationValues {
   private static final int VALUE_LENGTH_MAX = 64;
 
-  final Map<ObjectName, IgnoredAnnotations> ignored = new HashMap<>();
+  private final Map<ObjectName, IgnoredAnnotations> ignored = new HashMap<>();
+
+  /** Returns the faults so far, by Service. */
+  public Map<ObjectName, IgnoredAnnotations> ignored() {
+    return ignored;
+  }
 
   /** Returns null if the Service lacks the annotation, or its value is invalid. */
-  <T> @Nullable T of(KubeService service, String annotation, Parser<T> parser) {
+  public <T> @Nullable T of(KubeService service, String annotation, Parser<T> parser) {
     return parse(
         service.annotations().get(annotation), parser, why -> ignore(service, annotation, why));
   }
 
-  static <T> @Nullable T parse(@Nullable String text, Parser<T> parser, Consumer<String> refusal) {
+  public static <T> @Nullable T parse(
+      @Nullable String text, Parser<T> parser, Consumer<String> refusal) {
     if (text != null && text.length() > VALUE_LENGTH_MAX) {
       refusal.accept("it has more than " + VALUE_LENGTH_MAX + " characters");
       return null;
@@ -28,12 +34,12 @@ final class AnnotationValues {
     return text == null ? null : parser.parse(text.strip(), refusal);
   }
 
-  static String textOf(String annotation, String why) {
+  public static String textOf(String annotation, String why) {
     return (annotation + " is ignored: " + why).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
   }
 
   /** Records a fault once, although each IP of a Service may find it. */
-  void ignore(KubeService service, String annotation, String why) {
+  public void ignore(KubeService service, String annotation, String why) {
     String text = textOf(annotation, why);
     ignored.merge(
         service.name(),

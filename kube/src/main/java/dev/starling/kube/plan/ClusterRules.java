@@ -8,10 +8,8 @@ import dev.starling.kube.model.OwnPool;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.PoolOptions;
-import dev.starling.settings.config.gateway.GatewaySettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Turns the settings into the inputs of the planners and the allocator. */
 public final class ClusterRules {
@@ -58,13 +56,6 @@ public final class ClusterRules {
               ""));
     }
     return specs;
-  }
-
-  public static GatewayPlanner gateways(KubernetesSection kubernetes) {
-    return new GatewayPlanner(
-        kubernetes.pools().stream()
-            .collect(Collectors.toMap(KubernetesSection.Pool::name, GatewaySettings::of)),
-        GatewaySettings::parse);
   }
 
   public static Self self(SpeakerSettings config) {

@@ -1,6 +1,5 @@
 package dev.starling.kube.plan;
 
-import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.FaultReason;
@@ -10,7 +9,6 @@ import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,15 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionPlanner {
   private static final String DRAIN = ModelRules.CONNECTIONS_DRAIN_ANNOTATION;
   private static final String RESET = ModelRules.CONNECTIONS_RESET_ANNOTATION;
-  private static final String UNIQUE =
+
+  /** Why no second node may serve a connection of the IP. */
+  public static final String UNIQUE =
       "its IP has the policy unique, which forbids that two nodes serve at once";
-  private static final String NO_DRAIN =
-      DRAIN + " turns off the drain of its IP, which a balanced IP needs";
 
   private final Setting<Duration> drain;
   private final Setting<Boolean> reset;
-  private final Setting<Boolean> balance;
-  private final Parser<Boolean> hashesClient;
 
   /** Reads a value by the rules of the settings file. */
   @FunctionalInterface
@@ -70,24 +66,31 @@ public final class ConnectionPlanner {
     }
   }
 
-  /** The default of {@code balance} applies only to Services with the traffic policy Local. */
-  public ConnectionPlanner(
-      Setting<Duration> drain,
-      Setting<Boolean> reset,
-      Setting<Boolean> balance,
-      Parser<Boolean> hashesClient) {
-    this.drain = drain;
-    this.reset = reset;
-    this.balance = balance;
-    this.hashesClient = hashesClient;
+  /** Lets an optional feature change the rule of each IP. */
+  @FunctionalInterface
+  public interface Extension {
+    /** Returns the changed rule. Its {@code reset} is decided afterwards. */
+    ConnectionRule extend(ConnectionRule rule, IpServices of, AnnotationValues values);
   }
 
-  /** Whether the settings or an annotation may enable draining, resetting or balancing. */
+  /**
+   * An IP and its Services, the oldest first.
+   *
+   * @param unique whether one of them has the policy {@code unique}
+   * @param drainTurnedOff whether an annotation turns the drain off, as opposed to the default
+   */
+  public record IpServices(
+      ServiceIp ip, List<KubeService> services, boolean unique, boolean drainTurnedOff) {}
+
+  public ConnectionPlanner(Setting<Duration> drain, Setting<Boolean> reset) {
+    this.drain = drain;
+    this.reset = reset;
+  }
+
+  /** Whether the settings or an annotation may enable draining or resetting. */
   public boolean isNeeded(Snapshot snapshot) {
     return drain.otherwise.isPositive()
         || reset.otherwise
-        || snapshot.services().values().stream()
-            .anyMatch(it -> BalancePlanner.mayAsk(it, balance.otherwise))
         || snapshot.services().values().stream()
             .map(KubeService::annotations)
             .anyMatch(it -> it.containsKey(DRAIN) || it.containsKey(RESET));
@@ -98,13 +101,9 @@ public final class ConnectionPlanner {
    * only Pod may be terminating while the next one starts on another node.
    *
    * @param services the oldest first
-   * @param verdicts those for layer 2
    */
   public Result plan(
-      Snapshot snapshot,
-      List<Admitted> services,
-      Map<ObjectName, ServiceVerdict> verdicts,
-      String self) {
+      Snapshot snapshot, List<Admitted> services, List<Extension> extensions, String self) {
     Map<ServiceIp, List<Admitted>> sharers = new LinkedHashMap<>();
     for (Admitted service : services) {
       service.ips().forEach(ip -> sharers.computeIfAbsent(ip, _ -> new ArrayList<>()).add(service));
@@ -116,11 +115,11 @@ public final class ConnectionPlanner {
             .map(KubeEndpoints::service)
             .collect(Collectors.toSet());
     var values = new AnnotationValues();
-    var balancer = new BalancePlanner(balance, hashesClient, snapshot, verdicts, values);
-    var result = new Result(new HashMap<>(), values.ignored);
+
+    var result = new Result(new HashMap<>(), values.ignored());
     sharers.forEach(
         (ip, all) -> {
-          ConnectionRule rule = ruleOf(ip, all, withPod, balancer, values);
+          ConnectionRule rule = ruleOf(ip, all, withPod, extensions, values);
           if (rule.drains() || rule.reset()) {
             result.rules.put(ip, rule);
           }
@@ -132,20 +131,23 @@ public final class ConnectionPlanner {
       ServiceIp ip,
       List<Admitted> sharers,
       Set<ObjectName> withPod,
-      BalancePlanner balancer,
+      List<Extension> extensions,
       AnnotationValues values) {
     List<KubeService> services = sharers.stream().map(Admitted::service).toList();
     boolean unique = sharers.stream().anyMatch(Admitted::unique);
     Duration asked = oldest(services, DRAIN, unique ? this::drainOfUnique : drain.parser, values);
-    String obstacle = asked != null && !asked.isPositive() ? NO_DRAIN : null;
-    Balance balanced = balancer.plan(ip, services, unique ? UNIQUE : obstacle);
     Duration time = unique ? Duration.ZERO : Objects.requireNonNullElse(asked, drain.otherwise);
-    return new ConnectionRule(
-        services.stream().map(it -> it.name().toString()).collect(Collectors.joining(" ")),
-        balanced == null || time.isPositive() ? time : Balance.DRAIN,
-        Objects.requireNonNullElse(oldest(services, RESET, reset.parser, values), reset.otherwise),
-        services.stream().anyMatch(it -> !it.isLocal() || withPod.contains(it.name())),
-        balanced);
+    String names =
+        services.stream().map(it -> it.name().toString()).collect(Collectors.joining(" "));
+    boolean hasBackend =
+        services.stream().anyMatch(it -> !it.isLocal() || withPod.contains(it.name()));
+    ConnectionRule rule = ConnectionRule.of(names, time).withBackend(hasBackend);
+    var of = new IpServices(ip, services, unique, asked != null && !asked.isPositive());
+    for (Extension extension : extensions) {
+      rule = extension.extend(rule, of, values);
+    }
+    return rule.withReset(
+        Objects.requireNonNullElse(oldest(services, RESET, reset.parser, values), reset.otherwise));
   }
 
   private Duration drainOfUnique(String text, Consumer<String> refusal) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProxyWaits {
   /** The wait if the proxy serves no health check. kube-proxy syncs once a second. */
-  static final long UNANSWERED_NANOS = 2_000_000_000L;
+  public static final long UNANSWERED_NANOS = 2_000_000_000L;
 
   /** The wait if the proxy keeps reporting that it has no local endpoint. */
   static final long REFUSED_NANOS = 30_000_000_000L;
@@ -91,7 +91,7 @@ public final class ProxyWaits {
   }
 
   /** Returns the names of all Services that {@link #isWaiting} is true for. */
-  Set<String> waitingServices() {
+  public Set<String> waitingServices() {
     return waiting.keySet().stream().map(ObjectName::toString).collect(Collectors.toSet());
   }
 

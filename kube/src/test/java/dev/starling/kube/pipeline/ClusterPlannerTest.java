@@ -1,7 +1,6 @@
 package dev.starling.kube.pipeline;
 
 import static dev.starling.kube.pipeline.Snapshots.annotated;
-import static dev.starling.kube.pipeline.Snapshots.localWithPods;
 import static dev.starling.kube.pipeline.Snapshots.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
@@ -11,7 +10,6 @@ import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
-import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
@@ -345,30 +343,6 @@ class ClusterPlannerTest {
         .containsExactly(ConnectionRule.of("default/web", Duration.ofMinutes(5)));
     assertThat(planner.unplanned()).singleElement().asString().contains("web: CONNECTIONS");
     assertThat(ignored).singleElement().asString().contains("connections-drain is ignored: ");
-  }
-
-  @Test
-  void theDefaultBalancesALocalServiceAndEachCountOfPodsGivesAPlan() {
-    planner.accept(localWithPods(2));
-    planner.accept(localWithPods(3));
-    assertThat(changes).singleElement().satisfies(it -> assertThat(it.connections()).isEmpty());
-
-    planner.configure(config(POOLS + "  balance: true"));
-    planner.accept(localWithPods(4));
-    assertThat(changes.subList(1, changes.size()))
-        .flatMap(it -> it.connections().values())
-        .flatMap(it -> Objects.requireNonNull(Balance.of(it)).groups())
-        .map(it -> it.weightOf("n1"))
-        .containsExactly(3, 4);
-  }
-
-  @Test
-  void aBadBalanceAnnotationIsReportedAndTheServiceKeepsItsIp() {
-    planner.accept(annotated("starling.dev/balance", "maybe"));
-
-    assertThat(changes.getLast().plan().services()).hasSize(1);
-    assertThat(changes.getLast().connections()).isEmpty();
-    assertThat(planner.unplanned()).singleElement().asString().contains("balance is ignored: ");
   }
 
   @Test

@@ -11,17 +11,12 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
-import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
-import dev.starling.kube.plan.IgnoredAnnotations;
 import dev.starling.kube.watch.readers.CountedSlice;
 import dev.starling.kube.watch.readers.NodeReader;
 import dev.starling.kube.watch.readers.ServiceReader;
 import dev.starling.kube.watch.readers.SliceReader;
-import dev.starling.kube.write.rules.Conflict;
-import dev.starling.kube.write.rules.Members;
-import dev.starling.kube.write.rules.ServiceOwners;
 import dev.starling.membership.threads.GuardedExecutor;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.PlanTargets;
@@ -32,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -242,19 +236,5 @@ class ProxyChecksTest {
       json.nextToken();
       return Objects.requireNonNull(Objects.requireNonNull(reader.read(json)).kept());
     }
-  }
-
-  private static final class NoRecords implements ClusterPlanner.Records {
-    @Override
-    public void owners(Members members, ServiceOwners ownership) {}
-
-    @Override
-    public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {}
-
-    @Override
-    public void conflict(ObjectName service, Conflict conflict) {}
-
-    @Override
-    public void needSecrets(Set<ObjectName> secrets) {}
   }
 }

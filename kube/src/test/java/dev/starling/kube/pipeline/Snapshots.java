@@ -1,6 +1,5 @@
 package dev.starling.kube.pipeline;
 
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
@@ -14,19 +13,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Small clusters for the tests of the planner. */
-final class Snapshots {
+public final class Snapshots {
   private Snapshots() {}
 
-  static Snapshot localWithPods(int pods) {
-    return annotated(
-        "Local", Map.of(BalanceFacts.PORTS, "tcp/80", "ready IPv4 Pods", "n1=" + pods));
-  }
-
-  static Snapshot annotated(String annotation, String value) {
+  public static Snapshot annotated(String annotation, String value) {
     return annotated("Cluster", Map.of(annotation, value));
   }
 
-  static Snapshot annotated(String policy, Map<String, String> annotations) {
+  public static Snapshot annotated(String policy, Map<String, String> annotations) {
     Snapshot plain = snapshot("192.0.2.130", "n1", "n2");
     KubeService web = plain.services().firstEntry().getValue();
     var changed =

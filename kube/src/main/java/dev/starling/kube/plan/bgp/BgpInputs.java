@@ -1,7 +1,6 @@
 package dev.starling.kube.plan.bgp;
 
 import dev.starling.core.step.bgpplan.ClusterSettings;
-import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
 import dev.starling.kube.model.ModelRules;
@@ -9,30 +8,34 @@ import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.plan.ClusterRules;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.gateway.GatewaySettings;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Turns the settings into those inputs of the planners that involve BGP. */
 public final class BgpInputs {
   private BgpInputs() {}
 
-  /** Returns the pools of the settings as objects, which can outlast the settings. */
-  public static List<AdvertisedPool> advertisedPools(KubernetesSection kubernetes) {
-    return kubernetes.pools().stream().map(BgpInputs::advertised).toList();
+  /**
+   * Returns the pools of the settings as objects, which can outlast the settings.
+   *
+   * @param ofFeatures gives the annotations that the optional features add to a pool
+   */
+  public static List<AdvertisedPool> advertisedPools(
+      KubernetesSection kubernetes,
+      Function<KubernetesSection.Pool, Map<String, String>> ofFeatures) {
+    return kubernetes.pools().stream().map(it -> advertised(it, ofFeatures.apply(it))).toList();
   }
 
-  private static AdvertisedPool advertised(KubernetesSection.Pool pool) {
+  private static AdvertisedPool advertised(
+      KubernetesSection.Pool pool, Map<String, String> ofFeatures) {
     var own = new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique());
     AddressPool object = own.object(ModelRules.DEFAULTS.policyAnnotation());
     SortedMap<String, String> annotations = new TreeMap<>(object.annotations());
-    if (!GatewaySettings.of(pool).isEmpty()) {
-      annotations.put(
-          ModelRules.GATEWAY_ANNOTATION,
-          GatewaySettings.of(pool).stream().map(ServiceIp::text).collect(Collectors.joining(",")));
-    }
+    annotations.putAll(ofFeatures);
     ClusterSettings.Pool routes = pool.routes();
     if (routes != null) {
       annotations.put(BgpPlanner.OWNER_ONLY_ANNOTATION, String.valueOf(routes.ownerOnly()));

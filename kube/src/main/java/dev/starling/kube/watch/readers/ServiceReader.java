@@ -98,7 +98,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
   /** Returns the facts for {@code balance} and the service probes, if the caller plans either. */
   private SortedMap<String, String> balanceFacts(Spec spec) {
     SortedMap<String, String> facts = new TreeMap<>();
-    if (!annotationWanted.test(ModelRules.BALANCE_ANNOTATION)) {
+    if (!annotationWanted.test(ModelRules.SOURCE_RANGES_ANNOTATION)) {
       return facts;
     }
     List<BalanceFacts.Port> ports =

@@ -49,9 +49,9 @@ public final class BgpCluster {
   static final String NAMESPACE = "lb";
   static final String TOR = "'myASN':65001,'peerASN':65000,'peerAddress':'192.0.2.254'";
 
-  final SortedMap<ObjectName, KubeService> services = new TreeMap<>();
-  final Map<String, KubeEndpoints> endpoints = new TreeMap<>();
-  final SortedMap<String, KubeNode> nodes = new TreeMap<>();
+  public final SortedMap<ObjectName, KubeService> services = new TreeMap<>();
+  public final Map<String, KubeEndpoints> endpoints = new TreeMap<>();
+  public final SortedMap<String, KubeNode> nodes = new TreeMap<>();
   final SortedMap<String, AddressPool> pools = new TreeMap<>();
   final SortedMap<String, dev.starling.kube.model.L2Advertisement> layer2 = new TreeMap<>();
   final SortedMap<String, List<BgpObject>> objects = new TreeMap<>();
@@ -61,7 +61,7 @@ public final class BgpCluster {
   private final SortedMap<String, SpeakerPod> pods = new TreeMap<>();
   private final Map<String, BgpPlanner> planners = new HashMap<>();
 
-  BgpCluster() {
+  public BgpCluster() {
     for (int i = 1; i <= 3; i++) {
       node("n" + i, "'labels':{'rack':'" + (i < 3 ? "a" : "b") + "'}", "");
       pods.put("p" + i, new SpeakerPod("p" + i, "n" + i, "192.0.2." + i, "Running"));
@@ -99,7 +99,7 @@ public final class BgpCluster {
     return cluster.plan().bgp();
   }
 
-  static <T> T read(ObjectReader<T> reader, String text) {
+  public static <T> T read(ObjectReader<T> reader, String text) {
     try (JsonParser json =
         JsonStream.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
@@ -117,7 +117,7 @@ public final class BgpCluster {
         + "}";
   }
 
-  void node(String name, String metadata, String status) {
+  public void node(String name, String metadata, String status) {
     String json = "{" + metadata(name, metadata) + ",'status':{" + status + "}}";
     nodes.put(name, read(new NodeReader(_ -> true), json));
   }
@@ -129,14 +129,14 @@ public final class BgpCluster {
     pools.put(name, read(new PoolReader(_ -> true), json));
   }
 
-  void onLayer2(String spec) {
+  public void onLayer2(String spec) {
     layer2.put(
         "l2",
         read(new AdvertisementReader(), "{" + metadata("l2", "") + ",'spec':{" + spec + "}}"));
   }
 
   /** Adds a Service with an endpoint on n2. */
-  void service(String name, String metadata, String spec, String... ips) {
+  public void service(String name, String metadata, String spec, String... ips) {
     String json =
         "{%s,'spec':{'type':'LoadBalancer'%s},'status':{'loadBalancer':{'ingress':[{'ip':'%s'}]}}}"
             .formatted(
@@ -188,16 +188,16 @@ public final class BgpCluster {
     settings = new ClusterSettings(List.of(), Map.of(), List.of(entries));
   }
 
-  Snapshot snapshot() {
+  public Snapshot snapshot() {
     var metalLb = pools.isEmpty() ? null : new Snapshot.MetalLb(pools, layer2);
     return new Snapshot(services, List.copyOf(endpoints.values()), nodes, pods, metalLb);
   }
 
-  BgpPlanner.Result plan() {
+  public BgpPlanner.Result plan() {
     return plan("n1");
   }
 
-  BgpPlanner.Result plan(String node) {
+  public BgpPlanner.Result plan(String node) {
     return plan(
         planners.computeIfAbsent(node, _ -> new BgpPlanner()),
         node,
@@ -205,7 +205,7 @@ public final class BgpCluster {
         new BgpObjects(objects, errors));
   }
 
-  BgpPlanner.Result plan(
+  public BgpPlanner.Result plan(
       BgpPlanner planner, String node, Snapshot snapshot, BgpObjects bgpObjects) {
     return planner.plan(snapshot, bgpObjects, setup(node));
   }

@@ -9,7 +9,6 @@ import dev.starling.kube.plan.ConnectionPlanner;
 import dev.starling.kube.watch.readers.SliceReader;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,9 +100,7 @@ class ConnectionRulesTest {
   private ConnectionPlanner.Result plan() {
     return new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(Duration.ofMinutes(5), (it, _) -> Duration.parse(it)),
-            new ConnectionPlanner.Setting<>(true, (it, _) -> Boolean.valueOf(it)),
-            new ConnectionPlanner.Setting<>(false, (it, _) -> Boolean.valueOf(it)),
-            (it, _) -> it.equals("client"))
-        .plan(cluster.snapshot(), cluster.plan().admitted(), Map.of(), "n1");
+            new ConnectionPlanner.Setting<>(true, (it, _) -> Boolean.valueOf(it)))
+        .plan(cluster.snapshot(), cluster.plan().admitted(), List.of(), "n1");
   }
 }

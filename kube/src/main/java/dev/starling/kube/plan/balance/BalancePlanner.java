@@ -1,6 +1,7 @@
-package dev.starling.kube.plan;
+package dev.starling.kube.plan.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;
@@ -9,8 +10,10 @@ import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.plan.ConnectionPlanner.Parser;
-import dev.starling.kube.plan.ConnectionPlanner.Setting;
+import dev.starling.kube.plan.AnnotationValues;
+import dev.starling.kube.plan.ConnectionPlanner;
+import dev.starling.settings.config.balance.BalanceSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,37 +25,53 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the balanced Services of each IP, with their ports and the weights of their nodes. */
-final class BalancePlanner {
-  private static final String BALANCE = ModelRules.BALANCE_ANNOTATION;
-  private static final String HASH = ModelRules.BALANCE_HASH_ANNOTATION;
+final class BalancePlanner implements ConnectionPlanner.Extension {
+  /** The annotation of a Service that turns {@code balance} on or off. */
+  static final String BALANCE = "starling.dev/balance";
 
-  private final Setting<Boolean> balance;
-  private final Parser<Boolean> hashesClient;
+  /** The annotation of a balanced Service that chooses its hash. */
+  static final String HASH = "starling.dev/balance-hash";
+
+  private static final String NO_DRAIN =
+      ModelRules.CONNECTIONS_DRAIN_ANNOTATION
+          + " turns off the drain of its IP, which a balanced IP needs";
+
+  private final boolean byDefault;
   private final Map<ObjectName, ServiceVerdict> verdicts;
-  private final AnnotationValues values;
   private final Map<ObjectName, List<KubeEndpoints>> slices = new HashMap<>();
 
-  /** The default of {@code balance} applies only to Services with the traffic policy Local. */
-  BalancePlanner(
-      Setting<Boolean> balance,
-      Parser<Boolean> hashesClient,
-      Snapshot snapshot,
-      Map<ObjectName, ServiceVerdict> verdicts,
-      AnnotationValues values) {
-    this.balance = balance;
-    this.hashesClient = hashesClient;
+  /** {@code byDefault} applies only to Services with the traffic policy Local. */
+  BalancePlanner(boolean byDefault, Snapshot snapshot, Map<ObjectName, ServiceVerdict> verdicts) {
+    this.byDefault = byDefault;
     this.verdicts = verdicts;
-    this.values = values;
     for (KubeEndpoints slice : snapshot.endpoints()) {
       KubeService service = snapshot.services().get(slice.service());
-      if (service != null && mayAsk(service, balance.otherwise())) {
+      if (service != null && mayAsk(service, byDefault)) {
         slices.computeIfAbsent(slice.service(), _ -> new ArrayList<>()).add(slice);
       }
     }
   }
 
-  /** Whether the default or an annotation may balance the Service. */
-  static boolean mayAsk(KubeService service, boolean byDefault) {
+  /** Whether the default or an annotation may balance any Service. */
+  static boolean isNeeded(Snapshot snapshot, boolean byDefault) {
+    return snapshot.services().values().stream().anyMatch(it -> mayAsk(it, byDefault));
+  }
+
+  /** Adds the balance, and a drain if the IP has none: a flow stays on its node only by a drain. */
+  @Override
+  public ConnectionRule extend(
+      ConnectionRule rule, ConnectionPlanner.IpServices of, AnnotationValues values) {
+    String obstacle =
+        of.unique() ? ConnectionPlanner.UNIQUE : (of.drainTurnedOff() ? NO_DRAIN : null);
+    Balance balance = plan(of.ip(), of.services(), obstacle, values);
+    if (balance == null) {
+      return rule;
+    }
+    Duration drain = rule.drains() ? rule.drain() : Balance.DRAIN;
+    return new ConnectionRule(rule.service(), drain, rule.reset(), rule.hasBackend(), balance);
+  }
+
+  private static boolean mayAsk(KubeService service, boolean byDefault) {
     return (byDefault && service.isLocal()) || service.annotations().containsKey(BALANCE);
   }
 
@@ -62,13 +81,14 @@ final class BalancePlanner {
    * @param sharers the oldest first
    * @param obstacle why the IP cannot be balanced, or null
    */
-  @Nullable Balance plan(ServiceIp ip, List<KubeService> sharers, @Nullable String obstacle) {
+  private @Nullable Balance plan(
+      ServiceIp ip, List<KubeService> sharers, @Nullable String obstacle, AnnotationValues values) {
     boolean shared = sharers.stream().filter(it -> !candidates(it).isEmpty()).count() > 1;
     List<Balance.Group> groups = new ArrayList<>();
     Set<Balance.Port> taken = new HashSet<>();
     for (KubeService service : sharers) {
-      Boolean asked = values.of(service, BALANCE, balance.parser());
-      if (!Objects.requireNonNullElse(asked, balance.otherwise() && service.isLocal())) {
+      Boolean asked = values.of(service, BALANCE, BalanceSettings::parseFlag);
+      if (!Objects.requireNonNullElse(asked, byDefault && service.isLocal())) {
         continue;
       }
       List<BalanceFacts.Port> all = BalanceFacts.ports(service);
@@ -76,7 +96,7 @@ final class BalancePlanner {
       if (refusal == null) {
         List<Balance.Port> ports =
             all.stream().map(BalancePlanner::port).filter(taken::add).toList();
-        groups.add(group(service, ports, ip, shared));
+        groups.add(group(service, ports, ip, shared, values));
       } else if (asked != null) {
         values.ignore(service, BALANCE, refusal);
       }
@@ -103,7 +123,11 @@ final class BalancePlanner {
   }
 
   private Balance.Group group(
-      KubeService service, List<Balance.Port> ports, ServiceIp ip, boolean shared) {
+      KubeService service,
+      List<Balance.Port> ports,
+      ServiceIp ip,
+      boolean shared,
+      AnnotationValues values) {
     Map<String, Integer> weights = service.isLocal() ? readyPods(service, ip) : new TreeMap<>();
     if (shared && service.isLocal()) {
       weights.keySet().retainAll(candidates(service));
@@ -112,7 +136,7 @@ final class BalancePlanner {
     }
     int others = shared || service.isLocal() ? 0 : 1;
     return new Balance.Group(
-        service.name().toString(), ports, isByClient(service), others, weights);
+        service.name().toString(), ports, isByClient(service, values), others, weights);
   }
 
   /** Returns the nodes that could announce the Service on layer 2 if it shared no IP. */
@@ -139,9 +163,9 @@ final class BalancePlanner {
     return oneEach;
   }
 
-  private boolean isByClient(KubeService service) {
+  private static boolean isByClient(KubeService service, AnnotationValues values) {
     boolean affinity = service.annotations().containsKey(BalanceFacts.AFFINITY);
-    Boolean asked = values.of(service, HASH, hashesClient);
+    Boolean asked = values.of(service, HASH, BalanceSettings::parseHashesClient);
     if (affinity && Boolean.FALSE.equals(asked)) {
       values.ignore(service, HASH, "sessionAffinity: ClientIP needs the hash client");
     }

@@ -1,8 +1,10 @@
-package dev.starling.kube.plan;
+package dev.starling.kube.plan.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.plan.FlowWaits;
+import dev.starling.kube.plan.ProxyWaits;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,9 +18,9 @@ import java.util.function.Predicate;
  * then stops its offer, which is how the peers learn of it. An offer covers all Services of an IP,
  * so on a shared IP every node also delays the weight of a node that has just got its first Pod.
  */
-public final class BalanceWaits {
+final class BalanceWaits implements FlowWaits {
   /** How long a node of a shared IP waits for its first weight in a Service. */
-  public static final long DELAY_NANOS = ProxyWaits.UNANSWERED_NANOS;
+  static final long DELAY_NANOS = ProxyWaits.UNANSWERED_NANOS;
 
   private record Key(ServiceIp ip, String service) {}
 
@@ -29,16 +31,12 @@ public final class BalanceWaits {
 
   private long remainingNanos;
 
-  public BalanceWaits(String self) {
+  BalanceWaits(String self) {
     this.self = self;
   }
 
-  /**
-   * Returns the rules without the withheld weights.
-   *
-   * @param cordoned tests whether a cordon of this node applies to an IP
-   * @param waits already updated for the same plan
-   */
+  /** Returns the rules without the withheld weights. */
+  @Override
   public Map<ServiceIp, ConnectionRule> apply(
       Map<ServiceIp, ConnectionRule> rules,
       Predicate<ServiceIp> cordoned,
@@ -70,7 +68,7 @@ public final class BalanceWaits {
     return result;
   }
 
-  /** Returns the time from the last {@link #apply} to the end of the next delay; 0 without one. */
+  @Override
   public long remainingNanos() {
     return remainingNanos;
   }

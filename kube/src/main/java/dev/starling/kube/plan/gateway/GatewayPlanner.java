@@ -1,13 +1,16 @@
-package dev.starling.kube.plan;
+package dev.starling.kube.plan.gateway;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.Admitted;
-import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectFault;
-import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.plan.AnnotationValues;
 import dev.starling.kube.plan.ConnectionPlanner.Parser;
+import dev.starling.kube.plan.PlanAddition;
+import dev.starling.kube.plan.Unplanned;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.gateway.GatewaySettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,48 +19,37 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Finds the gateway of each IP: that of its oldest Service with the annotation, or else that of its
  * pool. An IP that nobody announces has one too, because its connections may still drain.
- *
- * @param ownPools the gateways of the settings' pools, by name
- * @param parser returns an empty list for {@code none}
  */
-public record GatewayPlanner(
-    Map<String, List<ServiceIp>> ownPools, Parser<List<ServiceIp>> parser) {
-  private static final String GATEWAY = ModelRules.GATEWAY_ANNOTATION;
+final class GatewayPlanner {
+  /** The annotation of a Service or an IPAddressPool that names the routers for replies. */
+  static final String GATEWAY = "starling.dev/gateway";
 
-  /** The gateways by service IP, and the annotations that are ignored. */
-  public record Result(
-      Map<ServiceIp, ServiceIp> gateways,
-      List<Unplanned> faults,
-      Map<ObjectName, IgnoredAnnotations> ignored) {
-    public static final Result NONE = new Result(Map.of(), List.of(), Map.of());
+  /** Returns an empty list for {@code none}. */
+  private static final Parser<List<ServiceIp>> PARSER = GatewaySettings::parse;
 
-    /** Joins these Warnings with others, because a Service has only one. */
-    public Map<ObjectName, IgnoredAnnotations> ignoredWith(
-        Map<ObjectName, IgnoredAnnotations> others) {
-      Map<ObjectName, IgnoredAnnotations> all = new HashMap<>(others);
-      ignored.forEach(
-          (name, own) ->
-              all.merge(
-                  name,
-                  own,
-                  (was, _) -> new IgnoredAnnotations(was.uid(), was.text() + ". " + own.text())));
-      return all;
-    }
+  /** The gateways of the settings' pools, by name. */
+  private final Map<String, List<ServiceIp>> ownPools;
+
+  GatewayPlanner(KubernetesSection kubernetes) {
+    ownPools =
+        kubernetes.pools().stream()
+            .collect(Collectors.toMap(KubernetesSection.Pool::name, GatewaySettings::of));
   }
 
   /** Whether a pool or a Service names a gateway. */
-  public boolean isNeeded(Snapshot snapshot) {
+  boolean isNeeded(Snapshot snapshot) {
     return ofPools(snapshot, new ArrayList<>()).values().stream().anyMatch(it -> !it.isEmpty())
         || snapshot.services().values().stream()
             .anyMatch(it -> it.annotations().containsKey(GATEWAY));
   }
 
   /** Takes the Services that have their IPs, the oldest first. */
-  public Result plan(Snapshot snapshot, List<Admitted> services) {
+  PlanAddition plan(Snapshot snapshot, List<Admitted> services) {
     List<Unplanned> faults = new ArrayList<>();
     Map<String, List<ServiceIp>> pools = ofPools(snapshot, faults);
     var values = new AnnotationValues();
@@ -73,19 +65,20 @@ public record GatewayPlanner(
     }
     annotated.forEach(
         (ip, own) -> own.ifPresentOrElse(it -> gateways.put(ip, it), () -> gateways.remove(ip)));
-    values.ignored.forEach(
-        (name, it) -> faults.add(fault(ObjectFault.Kind.SERVICE + " " + name, it.text())));
-    return new Result(gateways, faults, values.ignored);
+    values
+        .ignored()
+        .forEach((name, it) -> faults.add(fault(ObjectFault.Kind.SERVICE + " " + name, it.text())));
+    return new PlanAddition(List.of(), gateways, faults, values.ignored());
   }
 
-  private List<ServiceIp> ofKept(AddressPool pool) {
+  private static List<ServiceIp> ofKept(AddressPool pool) {
     return Objects.requireNonNullElse(
-        AnnotationValues.parse(pool.annotations().get(GATEWAY), parser, _ -> {}), List.of());
+        AnnotationValues.parse(pool.annotations().get(GATEWAY), PARSER, _ -> {}), List.of());
   }
 
-  private void readService(
+  private static void readService(
       Admitted each, Map<ServiceIp, Optional<ServiceIp>> annotated, AnnotationValues values) {
-    List<ServiceIp> named = values.of(each.service(), GATEWAY, parser);
+    List<ServiceIp> named = values.of(each.service(), GATEWAY, PARSER);
     if (named == null) {
       return;
     }
@@ -123,7 +116,7 @@ public record GatewayPlanner(
                       ObjectFault.Kind.POOL + " " + pool.name(),
                       AnnotationValues.textOf(GATEWAY, why)));
       List<ServiceIp> named =
-          AnnotationValues.parse(pool.annotations().get(GATEWAY), parser, refusal);
+          AnnotationValues.parse(pool.annotations().get(GATEWAY), PARSER, refusal);
       if (named != null) {
         pools.put(pool.name(), named);
       }

@@ -1,4 +1,4 @@
-package dev.starling.kube.plan.bgp;
+package dev.starling.kube.plan.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,11 +8,12 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.plan.BalanceWaits;
 import dev.starling.kube.plan.ConnectionPlanner;
 import dev.starling.kube.plan.ConnectionPlanner.Setting;
 import dev.starling.kube.plan.DemotionPlanner;
 import dev.starling.kube.plan.ProxyWaits;
+import dev.starling.kube.plan.bgp.BgpCluster;
+import dev.starling.kube.plan.bgp.BgpPlanner;
 import dev.starling.kube.watch.cache.codec.CacheContent;
 import dev.starling.kube.watch.cache.codec.SnapshotCodec;
 import dev.starling.kube.watch.readers.CountedSlice;
@@ -107,7 +108,8 @@ class BalanceRulesTest {
     add("a", annotation, "'externalTrafficPolicy':'" + policy + "'," + HTTP);
 
     assertThat(plan().rules()).hasSize(is ? 2 : 0);
-    assertThat(planner().isNeeded(cluster.snapshot())).isEqualTo(is || value != null);
+    assertThat(BalancePlanner.isNeeded(cluster.snapshot(), byDefault))
+        .isEqualTo(is || value != null);
   }
 
   @Test
@@ -319,14 +321,13 @@ class BalanceRulesTest {
 
   private ConnectionPlanner.Result plan() {
     BgpPlanner.Result result = cluster.plan();
-    return planner().plan(cluster.snapshot(), result.admitted(), result.planned().verdicts(), "n1");
+    var balancer = new BalancePlanner(byDefault, cluster.snapshot(), result.planned().verdicts());
+    return planner().plan(cluster.snapshot(), result.admitted(), List.of(balancer), "n1");
   }
 
   private ConnectionPlanner planner() {
     return new ConnectionPlanner(
         new Setting<>(drain, (it, _) -> Duration.parse(it)),
-        new Setting<>(false, (it, _) -> Boolean.valueOf(it)),
-        new Setting<>(byDefault, (it, _) -> Boolean.valueOf(it)),
-        (it, _) -> it.equals("client"));
+        new Setting<>(false, (it, _) -> Boolean.valueOf(it)));
   }
 }

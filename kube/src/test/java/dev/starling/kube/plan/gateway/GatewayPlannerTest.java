@@ -1,4 +1,4 @@
-package dev.starling.kube.plan;
+package dev.starling.kube.plan.gateway;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +8,8 @@ import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Resolver;
 import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.plan.ClusterRules;
+import dev.starling.kube.plan.PlanAddition;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.Surroundings;
@@ -35,28 +37,28 @@ class GatewayPlannerTest {
 
   @Test
   void aServiceOverridesItsPoolInEachFamily() {
-    assertThat(plan("10.2.0.2").gateways())
+    assertThat(plan("10.2.0.2").replyRouters())
         .containsOnly(entry(IPV4, ServiceIp.of("10.2.0.2")), entry(IPV6, ServiceIp.of("fe80::1")));
-    assertThat(plan("none").gateways()).isEmpty();
+    assertThat(plan("none").replyRouters()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"10.2.0.2, router", "10.2.0.80", "10.2.0.2,10.2.0.3"})
   void aBadAnnotationLeavesThePoolsGateway(String value) {
-    GatewayPlanner.Result result = plan(value);
-    assertThat(result.gateways()).containsEntry(IPV4, ServiceIp.of("10.2.0.1"));
+    PlanAddition result = plan(value);
+    assertThat(result.replyRouters()).containsEntry(IPV4, ServiceIp.of("10.2.0.1"));
     assertThat(result.faults()).singleElement().asString().contains("gateway is ignored");
   }
 
   @Test
   void theOldestServiceOfASharedIpDecides() {
-    GatewayPlanner.Result result = plan("10.2.0.2", "10.2.0.3");
-    assertThat(result.gateways()).containsEntry(IPV4, ServiceIp.of("10.2.0.2"));
+    PlanAddition result = plan("10.2.0.2", "10.2.0.3");
+    assertThat(result.replyRouters()).containsEntry(IPV4, ServiceIp.of("10.2.0.2"));
     assertThat(result.faults()).singleElement().asString().contains("s1", "an older Service");
   }
 
   /** Plans a Service for each annotation, all with the same IPs. */
-  private static GatewayPlanner.Result plan(String... annotations) {
+  private static PlanAddition plan(String... annotations) {
     SortedMap<ObjectName, KubeService> services = new TreeMap<>();
     for (String value : annotations) {
       var name = new ObjectName("default", "s" + services.size());
@@ -79,6 +81,6 @@ class GatewayPlannerTest {
     var good = Objects.requireNonNull(ConfigFile.read(SETTINGS, Surroundings.named("n1")).config());
     KubernetesSection section = Objects.requireNonNull(good.kubernetes());
     var admitted = Resolver.admit(snapshot, ClusterRules.rules(section), "n1", _ -> true);
-    return ClusterRules.gateways(section).plan(snapshot, admitted.services());
+    return new GatewayPlanFeature().plan(good, snapshot, admitted.services());
   }
 }

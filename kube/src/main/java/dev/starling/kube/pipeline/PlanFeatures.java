@@ -1,0 +1,59 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceVerdict;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.plan.ConnectionPlanner;
+import dev.starling.kube.plan.FlowWaits;
+import dev.starling.kube.plan.PlanAddition;
+import dev.starling.kube.plan.PlanFeature;
+import dev.starling.kube.plan.balance.BalancePlanFeature;
+import dev.starling.kube.plan.gateway.GatewayPlanFeature;
+import dev.starling.kube.plan.spread.SpreadPlanFeature;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The optional features that add to the plan. No other shared class of this module names one. */
+public final class PlanFeatures {
+  static final List<PlanFeature> ALL =
+      List.of(new SpreadPlanFeature(), new BalancePlanFeature(), new GatewayPlanFeature());
+
+  private PlanFeatures() {}
+
+  /** Returns the keys of the annotations that the features read. */
+  public static List<String> annotations() {
+    return ALL.stream().flatMap(it -> it.annotations().stream()).toList();
+  }
+
+  static Map<String, String> annotationsOf(KubernetesSection.Pool pool) {
+    Map<String, String> all = new HashMap<>();
+    ALL.forEach(feature -> all.putAll(feature.annotationsOf(pool)));
+    return all;
+  }
+
+  static boolean needServices(KubernetesSection kubernetes, Snapshot snapshot) {
+    return ALL.stream().anyMatch(it -> it.needsServices(kubernetes, snapshot));
+  }
+
+  static List<ConnectionPlanner.Extension> extendConnections(
+      KubernetesSection kubernetes, Snapshot snapshot, Map<ObjectName, ServiceVerdict> verdicts) {
+    return ALL.stream()
+        .flatMap(it -> Stream.ofNullable(it.extendConnections(kubernetes, snapshot, verdicts)))
+        .toList();
+  }
+
+  static PlanAddition plan(SpeakerSettings config, Snapshot snapshot, List<Admitted> services) {
+    return ALL.stream()
+        .map(it -> it.plan(config, snapshot, services))
+        .reduce(PlanAddition.NONE, PlanAddition::and);
+  }
+
+  static List<FlowWaits> newWaits(String node) {
+    return ALL.stream().flatMap(it -> Stream.ofNullable(it.newWaits(node))).toList();
+  }
+}

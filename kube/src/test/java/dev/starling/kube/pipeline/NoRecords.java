@@ -1,0 +1,24 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.plan.IgnoredAnnotations;
+import dev.starling.kube.write.rules.Conflict;
+import dev.starling.kube.write.rules.Members;
+import dev.starling.kube.write.rules.ServiceOwners;
+import java.util.Map;
+import java.util.Set;
+
+/** Discards what a planner would write to the API server. */
+public final class NoRecords implements ClusterPlanner.Records {
+  @Override
+  public void owners(Members members, ServiceOwners ownership) {}
+
+  @Override
+  public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {}
+
+  @Override
+  public void conflict(ObjectName service, Conflict conflict) {}
+
+  @Override
+  public void needSecrets(Set<ObjectName> secrets) {}
+}
