@@ -16,6 +16,7 @@ import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.announce.address.AddressWorker;
+import dev.starling.speaker.app.SpeakerFeatures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,7 +52,10 @@ class CardSourceIT {
 
   /** The worker's thread inherits the namespace of the thread that starts it. */
   private final AddressWorker worker =
-      host.call(() -> new AddressWorker(settings(), _ -> {}, () -> false, Map::of));
+      host.call(
+          () ->
+              new AddressWorker(
+                  settings(), _ -> {}, () -> false, Map::of, SpeakerFeatures::followers));
 
   private static SpeakerSettings settings() {
     byte[] text = SETTINGS.getBytes(StandardCharsets.UTF_8);

@@ -20,6 +20,7 @@ import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.footprint.Footprint;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +51,11 @@ final class KernelHost {
     this.node = node;
     this.namespace = namespace;
     var host = new KernelWorker.Host(node, "lab", address(false).address(), kubernetes, List::of);
-    worker = new KernelWorker(host, event -> reports.add(((Event.KernelReported) event).report()));
+    worker =
+        new KernelWorker(
+            host,
+            event -> reports.add(((Event.KernelReported) event).report()),
+            SpeakerFeatures::extendForwarding);
   }
 
   static ConditionFactory soon() {

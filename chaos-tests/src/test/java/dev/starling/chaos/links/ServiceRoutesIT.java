@@ -22,6 +22,8 @@ import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Surroundings;
 import dev.starling.settings.plan.FilePlan;
 import dev.starling.speaker.announce.address.AddressWorker;
+import dev.starling.speaker.app.SpeakerFeatures;
+import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,7 +139,7 @@ class ServiceRoutesIT {
     request(true, LONG_SECONDS);
     assertThat(problems())
         .contains("the same destination and metric", "is in no subnet", "no interface absent0");
-    assertThat(worker.routes())
+    assertThat(((ServiceRouteFields) worker.statusFields().getFirst()).serviceRoutes())
         .extracting(route -> route.state())
         .containsExactly("failed", "failed", "failed", "installed");
     assertThat(defaults()).isEqualTo(ownRoutes);
@@ -148,7 +150,7 @@ class ServiceRoutesIT {
     long began = System.nanoTime();
     request("web", List.of(), LONG_SECONDS);
     assertThat(problems()).isEmpty();
-    worker.awaitRoutes();
+    worker.awaitFollowers();
     assertThat(System.nanoTime() - began).as("the whole limit").isGreaterThan(1_000_000_000L);
     request(true, LONG_SECONDS);
     assertThat(routes()).hasSize(5);
@@ -199,7 +201,11 @@ class ServiceRoutesIT {
   }
 
   private void startWorker() {
-    worker = host.call(() -> new AddressWorker(config, this::take, () -> true, Map::of));
+    worker =
+        host.call(
+            () ->
+                new AddressWorker(
+                    config, this::take, () -> true, Map::of, SpeakerFeatures::followers));
     worker.begin();
   }
 

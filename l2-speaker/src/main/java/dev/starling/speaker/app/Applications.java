@@ -4,34 +4,31 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
-import dev.starling.core.announce.provider.ProviderRoutes;
-import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.core.health.Mandate;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.provider.ProviderSettings;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.DaemonAwareStates;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.apps.hooks.ReportedStates;
-import dev.starling.speaker.apps.hooks.RouteRunner;
 import dev.starling.speaker.apps.primary.PrimaryEdges;
+import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.status.node.ApplicationStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /** The speaker's contact with the applications behind its services: checks and commands. */
 final class Applications {
-  private final EventQueue queue;
+
   private final HealthMonitor health;
   private final HookRunner hooks;
-  private final RouteRunner routes;
+  private final List<FeatureEdge> features;
   private final PrimaryEdges primaries;
   private final DaemonAwareStates states;
   private SpeakerSettings config;
@@ -49,9 +46,10 @@ final class Applications {
       ReportedStates stored,
       LongSupplier permit,
       LongSupplier stallGraceNanos,
-      EventQueue queue) {
+      EventQueue queue,
+      List<FeatureEdge> features) {
     this.health = health;
-    this.queue = queue;
+    this.features = features;
     primaries = new PrimaryEdges(config, System.getenv(), queue::post);
     states = new DaemonAwareStates(stored);
     hooks =
@@ -61,7 +59,7 @@ final class Applications {
             health::isHealthy,
             health::isTested,
             states);
-    routes = new RouteRunner(config);
+
     hooks.tolerate(stallGraceNanos);
     health.follow(hooks::tenure);
     this.config = config;
@@ -79,7 +77,6 @@ final class Applications {
 
   /** Posts the settings that the core must have before their plan. */
   void beforePlan(SpeakerSettings next) {
-    queue.post(ProviderSettings.routeCommands(next));
     primaries.configure(next);
   }
 
@@ -99,15 +96,11 @@ final class Applications {
     primaries.serve(request);
   }
 
-  /** Starts a {@code routeCommand}. Does not block. */
-  void route(RouteIp request, Consumer<Event> core) {
-    routes.start(request, core);
-  }
-
-  /** Returns how long the drain of a stop may wait for demotions, and then for a provider. */
+  /** Returns how long the drain of a stop may wait for demotions, and then for the features. */
   synchronized Duration handoverLimit() {
-    return HookRunner.demotionLimit(config)
-        .plus(ProviderRoutes.stopLimit(ProviderSettings.routeCommands(config).commands().values()));
+    return features.stream()
+        .map(FeatureEdge::handoverLimit)
+        .reduce(HookRunner.demotionLimit(config), Duration::plus);
   }
 
   /** Enables the commands, once the speaker has its port and a view. */
@@ -122,7 +115,7 @@ final class Applications {
   /** Applies a changed settings file, after its plan is posted. */
   void reconfigure(SpeakerSettings changed) {
     health.configure(changed);
-    routes.configure(changed);
+
     synchronized (this) {
       config = changed;
       if (begun) {
@@ -142,11 +135,10 @@ final class Applications {
   }
 
   ApplicationStatus status() {
-    return new ApplicationStatus(
-        health.status(),
-        Stream.of(hooks.status(), routes.status(), primaries.commands())
-            .flatMap(List::stream)
-            .toList());
+    List<ApplicationStatus.Command> commands = new ArrayList<>(hooks.status());
+    features.forEach(feature -> commands.addAll(feature.commands()));
+    commands.addAll(primaries.commands());
+    return new ApplicationStatus(health.status(), List.copyOf(commands));
   }
 
   /** Returns how long {@link #finishStop} may take. */
@@ -175,7 +167,9 @@ final class Applications {
 
   /** Runs the remaining {@code onRelease} commands, after the speaker has fallen silent. */
   void finishStop() throws InterruptedException {
-    routes.stop();
+    for (FeatureEdge feature : features) {
+      feature.finishStop();
+    }
     hooks.stop(stopLimit());
     primaries.close();
     states.beforeExit();

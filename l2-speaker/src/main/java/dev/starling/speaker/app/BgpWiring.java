@@ -10,6 +10,7 @@ import dev.starling.speaker.announce.bgp.BgpBackend;
 import dev.starling.speaker.announce.bgp.BgpWorker;
 import dev.starling.speaker.announce.bgp.FrrK8sWorker;
 import dev.starling.speaker.loop.EventQueue;
+import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.source.kubernetes.KubernetesPlanSource;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,9 @@ import java.util.function.Supplier;
 
 /** Builds the BGP backend that the settings name. */
 final class BgpWiring {
+  /** A loop that has not turned for this long controls no route, so the guard's lease ends. */
+  private static final long LOOP_STALL_NANOS = 2_000_000_000L;
+
   private BgpWiring() {}
 
   static BgpBackend backend(
@@ -53,5 +57,9 @@ final class BgpWiring {
       daemons.extendTo(() -> Duration.ofNanos(stallGraceNanos.getAsLong()));
     }
     return daemons;
+  }
+
+  static boolean controlsRoutes(Loop loop) {
+    return System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS;
   }
 }

@@ -12,6 +12,8 @@ import dev.starling.speaker.jvm.KernelAlarm;
 import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
+import org.slf4j.LoggerFactory;
 
 /** Builds the membership from the settings. */
 final class MembershipWiring {
@@ -41,5 +43,14 @@ final class MembershipWiring {
         refused -> BatchSocket.open(new InetSocketAddress(config.bind(), config.port()), refused),
         () -> listener.leaseShortened(System.nanoTime()));
     return group;
+  }
+
+  /** Leaves the group, and waits for that at most for {@code limit}. */
+  static void leave(Membership membership, Duration limit) throws InterruptedException {
+    Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
+    if (!leaving.join(limit)) {
+      LoggerFactory.getLogger(RunningSpeaker.class)
+          .warn("leaving the group timed out; the peers will detect that this speaker is gone");
+    }
   }
 }

@@ -3,10 +3,8 @@ package dev.starling.speaker.app;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.Membership;
-import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.provider.ProviderSettings;
-import dev.starling.settings.host.provider.RouteCommandAudit;
 import dev.starling.speaker.apps.hooks.OwedReleases;
+import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.report.assignment.AssignmentProblems;
 import dev.starling.speaker.report.assignment.UnadvertisedServices;
@@ -24,6 +22,8 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,12 +50,18 @@ final class ProblemWiring {
         () -> membership.problems().isEmpty());
   }
 
-  /** Only a look at its file shows that a command has become unusable. */
-  static ProblemSource ofRouteCommands(Supplier<SpeakerSettings> inForce) {
+  static ProblemSource ofFeatures(
+      List<FeatureEdge> features, Function<FeatureEdge, List<Problem>> kind) {
+    return ProblemSource.published(
+        () -> features.stream().flatMap(it -> kind.apply(it).stream()).toList());
+  }
+
+  static ProblemSource ofFeatureFiles(List<FeatureEdge> features) {
+    List<ProblemSource> all =
+        features.stream().map(FeatureEdge::fileProblems).filter(Objects::nonNull).toList();
     return new ProblemSource(
-        () -> RouteCommandAudit.problems(inForce.get()),
-        () ->
-            inForce.get().services().stream().allMatch(it -> ProviderSettings.command(it) == null));
+        () -> all.stream().flatMap(it -> it.problems().get().stream()).toList(),
+        () -> all.stream().allMatch(it -> it.quiet().getAsBoolean()));
   }
 
   /** Reports the files that the speaker writes, and once it has a reloader those that it reads. */

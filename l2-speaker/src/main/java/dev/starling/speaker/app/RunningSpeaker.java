@@ -5,8 +5,6 @@ import dev.starling.core.Note;
 import dev.starling.core.Owners;
 import dev.starling.core.RestartState;
 import dev.starling.core.ServicePlan;
-import dev.starling.core.Speaker;
-import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.core.cluster.KeyConvergence;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.frr.daemon.Daemons;
@@ -15,7 +13,6 @@ import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
-import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.plan.PlanTargets;
@@ -35,10 +32,11 @@ import dev.starling.speaker.announce.link.Routers;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.apps.probe.ServiceProber;
-import dev.starling.speaker.connections.gateway.GatewayWorker;
 import dev.starling.speaker.connections.kernel.FinalDrainTimer;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.reset.ResetWorker;
+import dev.starling.speaker.feature.FeatureContext;
+import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.PortDescriptor;
 import dev.starling.speaker.jvm.WarmUps;
@@ -99,9 +97,6 @@ final class RunningSpeaker {
   /** From the start of the stop, for a BGP session with graceful restart to return. */
   private static final Duration RECONNECT_LIMIT = Duration.ofMillis(3_400);
 
-  /** A loop that has not turned for this long controls no route, so the guard's lease ends. */
-  private static final long LOOP_STALL_NANOS = 2_000_000_000L;
-
   private final CountDownLatch left = new CountDownLatch(1);
   private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
   private final PeerExchange peers = new PeerExchange();
@@ -126,14 +121,14 @@ final class RunningSpeaker {
   private final LinkWorker links;
   private final AddressWorker addresses;
   private final KernelWorker kernel;
-  private final GatewayWorker gateways;
+  private final List<FeatureEdge> features;
   private final ServiceProber probes;
   private final BgpBackend bgp;
   private final BgpMonitor bgpMonitor;
   private final Control control;
   private final FinalDrainTimer finalDrains = new FinalDrainTimer(this::planChanged);
   private final PlanSource plans;
-  private final DeadNodeWiring deadNodes;
+  private final DeadPodWiring deadPods;
   private final Applications applications;
   private final ProgressDeadline deadline;
   private final ProblemMonitor problems;
@@ -166,30 +161,24 @@ final class RunningSpeaker {
     inForce = config;
     bgp = BgpWiring.backend(() -> inForce, this::startDaemons, queue, fatalErrors);
     echo = new EchoProbers(config.bind());
-    deadNodes = new DeadNodeWiring(config, peers, resets);
-    membership =
-        MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents()));
+    var offered = new FeatureContext(() -> inForce, queue::post, kernelHost(config), peers);
+    features = SpeakerFeatures.connect(offered);
+    deadPods = new DeadPodWiring(config, resets, features);
+    membership = MembershipWiring.create(config, keys, echo, membershipEvents());
     portDescriptor = new PortDescriptor(config.bind(), config.port());
     permit = new FrameLease(membership::leaseUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     routers = new Routers(ports, () -> inForce.bgp().enabled());
     fatalErrors.silencedBy(ports::silence);
-    kernel = new KernelWorker(kernelHost(config), queue::post);
-    gateways = new GatewayWorker(kernelHost(config));
+    kernel = new KernelWorker(offered.host(), queue::post, SpeakerFeatures::extendForwarding);
     probes = new ServiceProber(config, kernel::probeToken, this::send, queue::post);
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
-    var targets =
-        new PlanTargets(
-            membership::expect,
-            finalDrains,
-            () -> membership.start(new PeerSeeker(config.bind(), ports)));
-    plans =
-        config.kubernetes() == null
-            ? new FilePlanSource(config, targets)
-            : new KubernetesPlanSource(config, targets, restart, fatalErrors);
+    plans = planSource(config, restart);
+
     applications =
-        new Applications(config, health, control.states(), permit, this::stallGraceNanos, queue);
+        new Applications(
+            config, health, control.states(), permit, this::stallGraceNanos, queue, features);
     groups = new MulticastGroups(fatalErrors);
     Ports.Host host = Ports.Host.real(groups, queue);
     links =
@@ -197,10 +186,11 @@ final class RunningSpeaker {
             thread -> new Ports(ports, queue, host, permit, thread),
             kernel::checkPorts,
             fatalErrors);
-    addresses = new AddressWorker(config, queue::post, this::isSettled, ports::addresses);
-    reporter = new NoteReporter(identity.executed(), this::warmUp);
-    reporter.forwardTo(
-        ((Consumer<Note>) plans::onNote).andThen(peers::onNote).andThen(control::onNote));
+    addresses =
+        new AddressWorker(
+            config, queue::post, this::isSettled, ports::addresses, SpeakerFeatures::followers);
+    reporter = new NoteReporter(identity.executed(), SpeakerFeatures::lineOf, this::warmUp);
+    reporter.forwardTo(this::onNote);
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
@@ -212,15 +202,13 @@ final class RunningSpeaker {
     bgpMonitor = new BgpMonitor(bgp::report, loop::isSettled);
     bgp.listen(_ -> bgpMonitor.logChanges());
     problems = new ProblemMonitor(problemSources(config), this::isNote);
-    systemd =
-        SystemdNotifier.of(
-            System.getenv(),
-            new SystemdNotifier.Sources(bgpMonitor::isReady, loop::turnNanos, this::statusLine));
+    var state = new SystemdNotifier.Sources(bgpMonitor::isReady, loop::turnNanos, this::statusLine);
+    systemd = SystemdNotifier.of(System.getenv(), state);
   }
 
   /** Joins the group and opens the links, in the background. */
   private void join() {
-    configureRestart(inForce);
+    beforePlan(inForce);
     control.restore(((Consumer<Event>) finalDrains::restore).andThen(queue::post));
     plans.start();
     applications.postTo(queue::post);
@@ -228,7 +216,7 @@ final class RunningSpeaker {
     fatalErrors.runAfter(joined, addresses::begin);
     fatalErrors.runAfter(joined, applications::begin);
     fatalErrors.runAfter(joined, kernel::begin);
-    fatalErrors.runAfter(joined, gateways::begin);
+    fatalErrors.runAfter(joined, () -> features.forEach(FeatureEdge::begin));
     fatalErrors.runAfter(joined, portDescriptor::begin);
     fatalErrors.runAfter(joined, () -> plans.beginPing(links::withheld));
     routers.start();
@@ -237,13 +225,26 @@ final class RunningSpeaker {
     heap.start(timer);
   }
 
+  private PlanSource planSource(SpeakerSettings config, Runnable restart) {
+    var targets =
+        new PlanTargets(
+            membership::expect,
+            finalDrains,
+            () -> membership.start(new PeerSeeker(config.bind(), ports)));
+    return config.kubernetes() == null
+        ? new FilePlanSource(config, targets)
+        : new KubernetesPlanSource(config, targets, restart, fatalErrors);
+  }
+
   private MembershipEvents membershipEvents() {
-    return new MembershipEvents(queue, this::onView)
-        .divertingTo(
-            (from, payload) ->
-                peers.accept(from, payload)
-                    || resets.accept(from, payload)
-                    || probes.accept(from, payload));
+    var events = new MembershipEvents(queue, this::onView);
+    deadPods.listenTo(events);
+    features.forEach(feature -> feature.listenTo(events));
+    return events.divertingTo(
+        (from, payload) ->
+            peers.accept(from, payload)
+                || resets.accept(from, payload)
+                || probes.accept(from, payload));
   }
 
   private void send(MemberId to, byte[] payload) {
@@ -253,7 +254,7 @@ final class RunningSpeaker {
   private Daemons startDaemons() {
     return BgpWiring.startDaemons(
         inForce.frr(),
-        () -> bgp.isStopping() || System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS,
+        () -> bgp.isStopping() || BgpWiring.controlsRoutes(loop),
         this::stallGraceNanos);
   }
 
@@ -267,9 +268,9 @@ final class RunningSpeaker {
   }
 
   private void planChanged(Event.PlanChanged plan) {
-    gateways.plan(plan);
+    features.forEach(feature -> feature.plan(plan));
     kernel.plan(plan);
-    deadNodes.plan(plan);
+    deadPods.plan(plan);
     control.post(plan);
   }
 
@@ -289,16 +290,17 @@ final class RunningSpeaker {
         ProblemWiring.ofPeers(config.bind(), membership, loop),
         ProblemSource.published(addresses::problems),
         ProblemSource.published(kernel::problems),
-        ProblemSource.published(gateways::problems),
+        ProblemWiring.ofFeatures(features, FeatureEdge::hostProblems),
         ProblemSource.published(routers::problems),
         ProblemWiring.ofFiles(control.storedFiles(), () -> reloader),
         ProblemSource.published(plans::keyProblems),
         ProblemSource.published(plans::pingProblems),
         ProblemSource.published(plans::editProblems),
         ProblemSource.published(() -> UnusedPeers.problems(inForce)),
-        ProblemWiring.ofRouteCommands(() -> inForce),
+        ProblemWiring.ofFeatureFiles(features),
         new ProblemSource(bgpMonitor::poll, bgpMonitor::isQuiet),
-        ProblemSource.published(deadNodes::problems),
+        ProblemSource.published(deadPods::problems),
+        ProblemWiring.ofFeatures(features, FeatureEdge::clusterProblems),
         ProblemSource.published(() -> resets.status().problems()),
         ProblemWiring.ofAssignment(plans),
         ProblemWiring.ofUnadvertised(plans),
@@ -334,7 +336,7 @@ final class RunningSpeaker {
         new RunningSpeaker(
             source.inForce(), health, stretching.ring(keys), identity, fatalErrors, restart);
     speaker.applications.beforeClaim(
-        owed, () -> speaker.loop.afterLease(speaker.addresses::awaitRoutes));
+        owed, () -> speaker.loop.afterLease(speaker.addresses::awaitFollowers));
     // Frees the key derivation's memory while no peer can notice the pause.
     speaker.heap.collectNow();
     speaker.join();
@@ -360,7 +362,7 @@ final class RunningSpeaker {
     reloader = reloading;
     reloading.start();
     bgp.listen(plans::routesChanged);
-    deadNodes.start(plans, ports, loop, membership);
+    deadPods.start(plans, ports, loop, membership);
     plans.watch(reloading::secretChanged, () -> isKeySettled(reloading));
     problems.start(timer);
     var status =
@@ -394,28 +396,33 @@ final class RunningSpeaker {
 
   private EdgeCounters counters() {
     return EdgeCounters.of(
-        ports, queue, loop, notifications, addresses.errors(), deadNodes.status());
+        ports, queue, loop, notifications, addresses.errors(), SpeakerFeatures.counters(features));
   }
 
   private void reconfigure(SpeakerSettings changed) {
     inForce = changed;
-    configureRestart(changed);
+    beforePlan(changed);
     plans.reconfigure(changed);
     addresses.configure(changed);
-    deadNodes.configure(changed);
+    deadPods.configure(changed);
     applications.reconfigure(changed);
   }
 
-  private void configureRestart(SpeakerSettings config) {
-    queue.post(new Event.RestartConfigured(config.restartGrace().toNanos()));
-    queue.post(new Event.StallConfigured(config.detection().stallGrace().toNanos()));
-    queue.post(new Event.DampingConfigured(config.failbackDamping()));
+  private void beforePlan(SpeakerSettings config) {
+    CoreWiring.configure(config, queue);
+    features.forEach(feature -> feature.configure(config));
     applications.beforePlan(config);
     bgp.configureRestart(config.restartGrace(), this::isSettled);
   }
 
   private boolean isSettled() {
     return loop.isSettled();
+  }
+
+  private void onNote(Note note) {
+    plans.onNote(note);
+    peers.onNote(note);
+    control.onNote(note);
   }
 
   private void onRestart(RestartState state) {
@@ -460,14 +467,6 @@ final class RunningSpeaker {
   }
 
   private Loop loop(SpeakerSettings config) {
-    Speaker core =
-        new Speaker(
-            membership.self(),
-            config.node(),
-            new Speaker.Patience(config.settle().toNanos(), config.detection().timeout().toNanos()),
-            new Observers(config.detection().observers()),
-            membership.self().incarnation(),
-            System.nanoTime());
     EffectExecutor executor =
         new EffectExecutor(
             ports,
@@ -485,11 +484,12 @@ final class RunningSpeaker {
     executor.probeServicesBy(probes::run, probes::probeAbsent);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
-    executor.executeBy(RouteIp.class, it -> applications.route(it, queue::post));
+    features.forEach(feature -> feature.registerEffects(executor));
     executor.pingHostsBy(new PeerPinger(echo, () -> inForce, queue::post));
     executor.servePrimariesBy(applications::serve);
     executor.restartBy(this::onRestart);
     executor.askKernelBy(resets::ask);
+    var core = CoreWiring.create(config, membership);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }
 
@@ -526,7 +526,7 @@ final class RunningSpeaker {
     problems.close();
     warnings.close();
     control.close();
-    deadNodes.stopMarking();
+    features.forEach(FeatureEdge::beginStop);
     applications.beginStop();
     queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
     systemd.stopping(commandsLimit().plusSeconds(10));
@@ -548,7 +548,8 @@ final class RunningSpeaker {
       bgp.beginStop(RECONNECT_LIMIT.minusNanos(spentNanos));
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
-    leaveGroup();
+    portDescriptor.close();
+    MembershipWiring.leave(membership, LEAVE_LIMIT);
     leaveHost(restart, beganNanos + DRAIN_LIMIT.toNanos());
     if (reloader != null) {
       reloader.close();
@@ -581,20 +582,14 @@ final class RunningSpeaker {
   private void leaveHost(boolean restart, long limitNanos) throws InterruptedException {
     kernel.close(limitNanos);
     bgp.awaitStop();
-    gateways.end();
+    for (FeatureEdge feature : features) {
+      feature.leaveHost();
+    }
     plans.endPing();
-    deadNodes.stopAvoiding();
+    deadPods.close();
     addresses.close(limitNanos);
     if (joined.isDone()) {
       ExitCleanup.clean(inForce, kernel, restart, plans.mustRemoveRules(), limitNanos);
-    }
-  }
-
-  private void leaveGroup() throws InterruptedException {
-    portDescriptor.close();
-    Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
-    if (!leaving.join(LEAVE_LIMIT)) {
-      LOG.warn("leaving the group timed out; the peers will detect that this speaker is gone");
     }
   }
 }

@@ -1,5 +1,12 @@
 package dev.starling.speaker.app;
 
+import dev.starling.core.Note;
+import dev.starling.core.step.FeatureValues;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.speaker.announce.address.AddressFollower;
+import dev.starling.speaker.connections.kernel.ForwardingExtension;
+import dev.starling.speaker.feature.FeatureContext;
+import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.feature.SpeakerFeature;
 import dev.starling.speaker.feature.balance.BalanceInSpeaker;
 import dev.starling.speaker.feature.gateway.GatewayInSpeaker;
@@ -7,7 +14,11 @@ import dev.starling.speaker.feature.marks.MarksInSpeaker;
 import dev.starling.speaker.feature.provider.ProviderInSpeaker;
 import dev.starling.speaker.feature.serviceroute.ServiceRouteInSpeaker;
 import dev.starling.speaker.feature.spread.SpreadInSpeaker;
+import dev.starling.speaker.serve.log.NoteLine;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The one list of the optional features in the daemon. */
 public final class SpeakerFeatures {
@@ -22,4 +33,54 @@ public final class SpeakerFeatures {
           new SpreadInSpeaker());
 
   private SpeakerFeatures() {}
+
+  static List<FeatureEdge> connect(FeatureContext speaker) {
+    return collect(feature -> feature.connect(speaker));
+  }
+
+  /** Returns what the features keep on the thread of the service addresses. */
+  public static List<AddressFollower> followers(AddressFollower.Context thread) {
+    return collect(feature -> feature.followAddresses(thread));
+  }
+
+  /** Returns what the features add to the forwarding of connections. */
+  public static List<ForwardingExtension> extendForwarding(ForwardingExtension.Context worker) {
+    return collect(feature -> feature.extendForwarding(worker));
+  }
+
+  /** Returns the line of the log for any note. */
+  public static NoteLine lineOf(Note note) {
+    for (SpeakerFeature feature : ALL) {
+      NoteLine line = feature.lineOf(note);
+      if (line != null) {
+        return line;
+      }
+    }
+    return NoteLine.of(note);
+  }
+
+  static boolean coverDirectConnections(SpeakerSettings settings) {
+    return ALL.stream().anyMatch(feature -> feature.coversDirectConnections(settings));
+  }
+
+  /** Returns the numbers that the features' metrics need beyond the status. */
+  static FeatureValues counters(List<FeatureEdge> edges) {
+    FeatureValues all = FeatureValues.NONE;
+    for (FeatureEdge edge : edges) {
+      Record counters = edge.counters();
+      all = counters == null ? all : all.with(counters);
+    }
+    return all;
+  }
+
+  private static <T> List<T> collect(Function<SpeakerFeature, @Nullable T> part) {
+    List<T> parts = new ArrayList<>();
+    for (SpeakerFeature feature : ALL) {
+      T next = part.apply(feature);
+      if (next != null) {
+        parts.add(next);
+      }
+    }
+    return List.copyOf(parts);
+  }
 }

@@ -44,7 +44,6 @@ import dev.starling.status.answer.Answer;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.KubernetesStatus;
 import dev.starling.status.node.NodeStatus;
-import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -158,10 +157,8 @@ record StatusWiring(
   }
 
   private StatusAssembler whole(SpeakerStatus core) {
-    StatusAssembler status =
-        gather(core)
-            .addresses(addresses.report())
-            .fields(new ServiceRouteFields(addresses.routes()));
+    StatusAssembler status = gather(core).addresses(addresses.report());
+    addresses.statusFields().forEach(status::fields);
     if (plans.allocatorStatus() != null) {
       status.warnings(
           AssignmentReport.warnings(

@@ -11,6 +11,7 @@ import dev.starling.speaker.loop.EventQueue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,8 @@ class ApplicationsTest {
     HealthMonitor health = HealthMonitor.start(config, folder);
     var queue = new EventQueue(System::nanoTime, _ -> {});
     var applications =
-        new Applications(config, health, ReportedStates.NONE, System::nanoTime, () -> 0, queue);
+        new Applications(
+            config, health, ReportedStates.NONE, System::nanoTime, () -> 0, queue, List.of());
     applications.reconfigure(config);
     return applications;
   }

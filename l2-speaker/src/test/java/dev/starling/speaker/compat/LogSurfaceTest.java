@@ -4,6 +4,7 @@ import dev.starling.core.Note;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.write.rules.WriteKind;
 import dev.starling.kube.write.rules.WriteNote;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.serve.log.JsonValues;
 import dev.starling.speaker.serve.log.NoteLine;
 import dev.starling.speaker.serve.log.NoteLog;
@@ -27,7 +28,7 @@ class LogSurfaceTest {
   void eventsKeepTheirNamesLevelsAndFields() throws IOException {
     List<String> lines = new ArrayList<>();
     for (Note note : Examples.notes()) {
-      NoteLine line = NoteLine.of(note);
+      NoteLine line = SpeakerFeatures.lineOf(note);
       lines.add(line.event() + " is " + line.level());
       StringWriter fields = new StringWriter();
       try (JsonGenerator json =

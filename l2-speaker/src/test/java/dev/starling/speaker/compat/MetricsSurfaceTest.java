@@ -1,6 +1,7 @@
 package dev.starling.speaker.compat;
 
 import dev.starling.core.Event;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -61,7 +62,7 @@ class MetricsSurfaceTest {
     var metrics =
         new SpeakerMetrics(
             new StatusAssembler(Examples.status()).membership(group).kubernetes(kubernetes)::build,
-            () -> new EdgeCounters(frames, frames, 1, one, 1, 1, 0, Map.of(), null));
+            () -> new EdgeCounters(frames, frames, 1, one, 1, 1, 0, Map.of(), FeatureValues.NONE));
     Examples.notes().forEach(metrics::note);
     String scraped =
         metrics.scrape()

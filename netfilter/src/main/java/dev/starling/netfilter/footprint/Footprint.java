@@ -86,6 +86,11 @@ public enum Footprint {
     return List.of(SERVICE_ROUTES);
   }
 
+  /** Returns the changes that a new speaker must remove if its plan keeps no connections. */
+  public static List<Footprint> harmfulWhenStale() {
+    return List.of(BUCKETS, RESET_FILTERS);
+  }
+
   /** Returns the changes that have none of these needs. */
   public static List<Footprint> without(Set<Need> needs) {
     return Stream.of(values()).filter(it -> Collections.disjoint(it.needs, needs)).toList();

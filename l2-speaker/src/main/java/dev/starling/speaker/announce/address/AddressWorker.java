@@ -18,7 +18,6 @@ import dev.starling.settings.host.AddressAudit;
 import dev.starling.settings.host.ClientPathAudit;
 import dev.starling.settings.host.Gateways;
 import dev.starling.settings.host.Sysctls;
-import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link AddressKeeper}, and periodic audits of the host's network, on one thread. */
+/**
+ * Runs {@link AddressKeeper}, the {@link AddressFollower}s, and periodic audits of the host's
+ * network, on one thread.
+ */
 public final class AddressWorker {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWorker.class);
 
@@ -75,7 +78,7 @@ public final class AddressWorker {
   private final AtomicReference<@Nullable KeepAddresses> lastLifetimes = new AtomicReference<>();
   private final AtomicBoolean woken = new AtomicBoolean();
   private final AddressKeeper keeper;
-  private final HostRoutes routes;
+  private final List<AddressFollower> followers;
   private final Thread thread;
   private final BooleanSupplier settled;
   private @Nullable HostChanges changes;
@@ -96,11 +99,12 @@ public final class AddressWorker {
       SpeakerSettings config,
       Consumer<Event> events,
       BooleanSupplier settled,
-      Supplier<Map<String, LinkAddresses>> ipsByLink) {
+      Supplier<Map<String, LinkAddresses>> ipsByLink,
+      Function<AddressFollower.Context, List<AddressFollower>> features) {
     this.ipsByLink = ipsByLink;
     this.settled = settled;
     this.config = config;
-    routes = new HostRoutes(host, () -> joined, this::wake);
+    followers = features.apply(new AddressFollower.Context(host, () -> joined, this::wake));
     keeper = new AddressKeeper(host, event -> post(event, events), System::nanoTime, () -> joined);
     thread = Thread.ofPlatform().daemon().name("addresses").unstarted(this::run);
     thread.start();
@@ -108,18 +112,18 @@ public final class AddressWorker {
 
   /*
    * Passes an event to the core. The confirmation of new addresses lets the core claim their IPs,
-   * so their routes are set first.
+   * so what follows those addresses is set first.
    */
   private void post(Event event, Consumer<Event> events) {
     if (event instanceof Event.AddressesSet) {
-      routes.reconcile();
+      followers.forEach(AddressFollower::reconcile);
     }
     events.accept(event);
   }
 
-  /** Waits at most 1 s for the routes of newly owned IPs. The event loop must not call it. */
-  public void awaitRoutes() {
-    routes.await();
+  /** Waits for what follows the addresses of newly owned IPs. The event loop must not call it. */
+  public void awaitFollowers() {
+    followers.forEach(AddressFollower::await);
   }
 
   /** Allows changes to the host. Call it once the speaker has bound its port and joined a view. */
@@ -130,7 +134,7 @@ public final class AddressWorker {
 
   /** Queues a request of the core. It replaces a request that has not begun. */
   public void apply(SetAddresses desired) {
-    routes.expect(desired);
+    followers.forEach(it -> it.expect(desired));
     pending.set(new Request(desired, System.nanoTime()));
     wake();
   }
@@ -149,7 +153,7 @@ public final class AddressWorker {
   /** Makes {@link #close} leave the addresses that the next speaker process takes over. */
   public void expectRestart() {
     SpeakerSettings current = config;
-    routes.expectRestart(current);
+    followers.forEach(it -> it.expectRestart(current));
     kept =
         current.services().stream()
             .filter(ServiceSettings::survivesRestart)
@@ -174,7 +178,7 @@ public final class AddressWorker {
       woken.set(false);
       keep();
       if (config.kubernetes() == null) {
-        routes.maintain(settled);
+        followers.forEach(it -> it.maintain(settled));
       }
       if (auditNanos - System.nanoTime() <= 0) {
         auditNanos = System.nanoTime() + AUDIT_NANOS;
@@ -188,7 +192,7 @@ public final class AddressWorker {
     }
     prolong();
     repairRecords();
-    routes.close();
+    followers.forEach(AddressFollower::close);
     Set<ServiceIp> staying = new HashSet<>(kept);
     Set<ServiceIp> draining = new HashSet<>(AddressesInUse.candidates(config));
     draining.removeAll(staying);
@@ -214,7 +218,9 @@ public final class AddressWorker {
     if (!keeper.isActive()) {
       return auditNanos - now;
     }
-    if (!adopted || (config.kubernetes() == null && routes.hasTimedWork(now))) {
+    if (!adopted
+        || (config.kubernetes() == null
+            && followers.stream().anyMatch(it -> it.hasTimedWork(now)))) {
       return REACTION.toNanos();
     }
     // The core's next request is due together with the periodic check, and makes that check
@@ -249,12 +255,12 @@ public final class AddressWorker {
     adoptLeftovers(now);
     if (request != null) {
       verifiedNanos = now;
-      routes.take(request.desired, request.madeNanos);
+      followers.forEach(it -> it.take(request.desired, request.madeNanos));
       keeper.apply(request.desired, request.madeNanos);
     } else if (changed || now - verifiedNanos >= VERIFY_NANOS) {
       verifiedNanos = now;
       keeper.verify();
-      routes.reconcile();
+      followers.forEach(AddressFollower::reconcile);
     }
   }
 
@@ -298,9 +304,15 @@ public final class AddressWorker {
     audited = next;
   }
 
-  /** Returns the problems of the speaker's addresses and routes, and of the clients' path. */
+  /**
+   * Returns the problems of the speaker's addresses and their followers, and of the clients' path.
+   */
   public List<Problem> problems() {
-    return both(both(keeper.problems(), routes.problems()), pathProblems);
+    List<Problem> all = keeper.problems();
+    for (AddressFollower follower : followers) {
+      all = both(all, follower.problems());
+    }
+    return both(all, pathProblems);
   }
 
   private static List<Problem> both(List<Problem> first, List<Problem> second) {
@@ -312,9 +324,9 @@ public final class AddressWorker {
     return keeper.errors();
   }
 
-  /** Returns the routes of the services. */
-  public List<ServiceRouteFields.Route> routes() {
-    return routes.status();
+  /** Returns what the followers add to the node's status. */
+  public List<Record> statusFields() {
+    return followers.stream().map(AddressFollower::statusFields).toList();
   }
 
   public AddressReport report() {

@@ -31,15 +31,15 @@ public record HookStatus(
   /** The next run of a report or a fence, which would end the warning, may be months away. */
   private static final long REPORT_WARNING_NANOS = 600_000_000_000L;
 
-  static HookStatus unused(String service, String command, long nowNanos) {
+  public static HookStatus unused(String service, String command, long nowNanos) {
     return new HookStatus(service, command, false, "", nowNanos, null, 0, 0, null);
   }
 
-  HookStatus started(String why, long nowNanos) {
+  public HookStatus started(String why, long nowNanos) {
     return new HookStatus(service, command, true, why, nowNanos, last, successes, failures, drops);
   }
 
-  HookStatus ended(Exit exit, long nowNanos) {
+  public HookStatus ended(Exit exit, long nowNanos) {
     if (exit.kind() == Exit.Kind.WITHDRAWN) {
       return new HookStatus(
           service, command, false, reason, nowNanos, last, successes, failures, drops);
@@ -68,7 +68,7 @@ public record HookStatus(
     return last != null && last.kind() != Exit.Kind.SUCCESS;
   }
 
-  ApplicationStatus.Command report(long nowNanos) {
+  public ApplicationStatus.Command report(long nowNanos) {
     boolean expires =
         ApplicationStatus.REPORTS.contains(command)
             || command.equals(ApplicationStatus.FENCE_COMMAND);

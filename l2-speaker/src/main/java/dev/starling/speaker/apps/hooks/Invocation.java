@@ -27,7 +27,7 @@ import org.slf4j.event.Level;
  * @param program null for a change of state that only a webhook gets
  * @param change null except for {@code onStateChange}
  */
-record Invocation(
+public record Invocation(
     String node,
     String service,
     String command,
@@ -92,7 +92,7 @@ record Invocation(
   }
 
   /** Runs the command. An interrupt kills it. */
-  Exit execute(BooleanSupplier wanted) {
+  public Exit execute(BooleanSupplier wanted) {
     long start = System.nanoTime();
     Exit exit;
     try {

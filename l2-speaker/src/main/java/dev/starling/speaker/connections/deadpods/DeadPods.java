@@ -21,8 +21,6 @@ import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.marks.DeadNodeMode;
-import dev.starling.settings.config.marks.MarkSettings;
 import dev.starling.speaker.connections.kernel.Upkeep;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -108,15 +106,18 @@ public final class DeadPods implements Membership.Listener {
     enable(enabled);
   }
 
-  /** Takes the settings, and the plan's rules for connections. */
-  public void configure(SpeakerSettings config, Map<ServiceIp, ConnectionRule> connections) {
+  /**
+   * Takes the settings, and the plan's rules for connections.
+   *
+   * @param coversDirect whether to reset the direct connections to a dead Pod while the API server
+   *     is out of reach
+   */
+  public void configure(
+      SpeakerSettings config, Map<ServiceIp, ConnectionRule> connections, boolean coversDirect) {
     planned = connections;
     resetsByDefault = config.connections().reset();
     KubernetesSection kubernetes = config.kubernetes();
-    refuses =
-        kubernetes != null
-            && MarkSettings.of(kubernetes).backends()
-            && MarkSettings.of(config).mode() == DeadNodeMode.MARK;
+    refuses = kubernetes != null && coversDirect;
     enable(
         kubernetes != null
             && kubernetes.avoidDeadPods()

@@ -6,4 +6,4 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A link on which clients' packets may arrive, with the host's own addresses. */
-record ClientLink(int index, @Nullable MacAddress mac, List<LinkAddress> addresses) {}
+public record ClientLink(int index, @Nullable MacAddress mac, List<LinkAddress> addresses) {}

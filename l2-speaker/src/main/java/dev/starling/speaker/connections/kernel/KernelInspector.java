@@ -1,9 +1,9 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.HostChanges;
+import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.core.Event;
-import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.links.LinkAddress;
@@ -67,7 +67,8 @@ final class KernelInspector {
   private final ConntrackAdoption adoption;
   private final StuckSockets stuck = new StuckSockets();
   private final EarlyClients early = new EarlyClients(conntrack);
-  private final ReturnRouteSurvey returnRoutes;
+  private final HostRouting routing = new NetlinkRouting();
+  private final List<ForwardingExtension> extensions;
   private final Set<ServiceIp> regained = ConcurrentHashMap.newKeySet();
   private volatile Set<ServiceIp> counted = Set.of();
   private volatile long countedSinceNanos;
@@ -77,7 +78,7 @@ final class KernelInspector {
   private Event.@Nullable PlanChanged plan;
   private @Nullable HostChanges changes;
   private KernelReport.@Nullable Support support;
-  private BucketReport.ReturnRoutes routes = new BucketReport.ReturnRoutes(false, false);
+
   private Optional<Obstacle> ofKernel = Optional.empty();
   private Optional<Obstacle> obstacle = Optional.empty();
   private Set<Family> checked = Set.of();
@@ -97,13 +98,13 @@ final class KernelInspector {
       KernelWorker.Host host,
       Forwarder forwarder,
       PathProber paths,
+      List<ForwardingExtension> extensions,
       Consumer<KernelReport> reports) {
     this.paths = paths;
     this.host = host;
     this.forwarder = forwarder;
     this.reports = reports;
-    var routing = new NetlinkRouting();
-    returnRoutes = new ReturnRouteSurvey(routing);
+    this.extensions = extensions;
     survey = new CardSurvey(host.node(), host.bind(), routing);
     counter = new ConnectionCounter(conntrack, routing);
     adoption = new ConntrackAdoption(conntrack, forwarder);
@@ -132,7 +133,7 @@ final class KernelInspector {
     routine.wake();
   }
 
-  /** Takes the IPs whose shares have changed, to delete their closed entries. */
+  /** Has the conntrack entries of the closed connections to these IPs deleted soon. */
   void regain(Set<ServiceIp> ips) {
     if (regained.addAll(ips)) {
       routine.wake();
@@ -251,23 +252,21 @@ final class KernelInspector {
       support = next;
       reports.accept(next);
     }
-    BucketReport.ReturnRoutes returns = returnRoutes.read(current, cards.values());
-    if (!returns.equals(routes)) {
-      routes = returns;
-      reports.accept(returns);
+    for (ForwardingExtension extension : extensions) {
+      extension.review(current, cards.values(), routing);
     }
   }
 
   private void reportInherited(Event.PlanChanged current) {
-    Map<ServiceIp, ConnectionRule> balanced = new HashMap<>(current.connections());
-    balanced.values().removeIf(rule -> !rule.isActiveActive());
-    if (balanced.isEmpty()) {
+    Map<ServiceIp, ConnectionRule> shared = new HashMap<>(current.connections());
+    shared.values().removeIf(rule -> !rule.isActiveActive());
+    if (shared.isEmpty()) {
       return;
     }
     try (var table = new ForwardingTable(host.cluster())) {
       reports.accept(
           new KernelReport.Inherited(
-              table.withDetours(balanced.keySet(), KernelReport.Inherited.LIFETIME)));
+              table.withDetours(shared.keySet(), KernelReport.Inherited.LIFETIME)));
     } catch (IOException e) {
       LOG.debug("cannot read an earlier speaker's rules: {}", e.getMessage());
     }

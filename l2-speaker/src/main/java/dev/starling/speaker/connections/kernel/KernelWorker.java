@@ -1,7 +1,6 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.core.Event;
-import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.step.problems.Problem;
@@ -10,13 +9,14 @@ import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.footprint.Footprint;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,13 +42,14 @@ public final class KernelWorker {
 
   private record Parts(
       Forwarder forwarder,
-      Divider divider,
+      List<ForwardingExtension> extensions,
       KernelInspector inspector,
       AbsentHostProber prober,
       PathProber paths) {}
 
   private final Host host;
   private final Consumer<Event> events;
+  private final Function<ForwardingExtension.Context, List<ForwardingExtension>> features;
   private volatile @Nullable Parts parts;
   private List<String> checkedPorts = List.of();
   private boolean planned;
@@ -60,7 +61,11 @@ public final class KernelWorker {
   /** The IPs whose connections need conntrack after a stop; null while the rules are needed. */
   private volatile @Nullable Set<ServiceIp> tracked;
 
-  public KernelWorker(Host host, Consumer<Event> events) {
+  public KernelWorker(
+      Host host,
+      Consumer<Event> events,
+      Function<ForwardingExtension.Context, List<ForwardingExtension>> features) {
+    this.features = features;
     this.host = host;
     this.events = events;
   }
@@ -68,17 +73,25 @@ public final class KernelWorker {
   /** Takes a plan, before the core gets it. */
   public synchronized void plan(Event.PlanChanged plan) {
     if (parts == null && !closed && !plan.connections().isEmpty()) {
-      var divider = new Divider(host.cluster, () -> hasPort, this::report);
-      var forwarder = new Forwarder(host, () -> hasPort, this::report, divider::verify);
+      List<ForwardingExtension> extensions =
+          features.apply(
+              new ForwardingExtension.Context(
+                  host.cluster, () -> hasPort, this::report, this::deleteClosed));
+      var forwarder =
+          new Forwarder(
+              host,
+              () -> hasPort,
+              this::report,
+              () -> extensions.forEach(ForwardingExtension::verify));
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
-      var inspector = new KernelInspector(host, forwarder, paths, this::report);
+      var inspector = new KernelInspector(host, forwarder, paths, extensions, this::report);
       var prober =
           new AbsentHostProber(inspector::cards, () -> forwarder.rules().keySet(), this::report);
-      parts = new Parts(forwarder, divider, inspector, prober, paths);
+      parts = new Parts(forwarder, extensions, inspector, prober, paths);
       forwarder.onChange(inspector.routine::wake);
       forwarder.upkeep.start(forwarder);
-      divider.upkeep.start(divider);
+      extensions.forEach(ForwardingExtension::start);
       inspector.start();
       prober.start();
       paths.start();
@@ -93,20 +106,19 @@ public final class KernelWorker {
     removeLeftovers();
   }
 
-  /* An earlier speaker's bucket tables would lead to nodes that have stopped serving. */
+  /* An earlier speaker's rules would lead to nodes that have stopped serving. */
   private synchronized void removeLeftovers() {
     if (planned && hasPort && !cleaned) {
       cleaned = true;
       if (parts == null) {
-        Thread.ofPlatform().daemon().name("balance").start(this::removeBuckets);
+        Thread.ofPlatform().daemon().name("balance").start(this::removeStaleRules);
       }
     }
   }
 
-  private void removeBuckets() {
+  private void removeStaleRules() {
     try {
-      Footprint.remove(
-          List.of(Footprint.BUCKETS, Footprint.RESET_FILTERS), host.cluster, Set.of(), LOG::debug);
+      Footprint.remove(Footprint.harmfulWhenStale(), host.cluster, Set.of(), LOG::debug);
     } catch (IOException e) {
       LOG.debug("cannot look for an earlier speaker's bucket tables: {}", e.getMessage());
     }
@@ -120,7 +132,7 @@ public final class KernelWorker {
     Parts running = parts;
     if (running != null) {
       running.forwarder.upkeep.wake();
-      running.divider.upkeep.wake();
+      running.extensions.forEach(ForwardingExtension::begin);
     }
     removeLeftovers();
   }
@@ -181,10 +193,8 @@ public final class KernelWorker {
     if (running != null) {
       if (request instanceof KernelRequest.Forward forward) {
         running.forwarder.forward(forward);
-      } else if (request instanceof BucketRequest.Divide divide) {
-        running.divider.divide(divide);
-      } else if (request instanceof BucketRequest.DeleteClosed delete) {
-        running.inspector.regain(delete.ips());
+      } else if (request instanceof KernelRequest.OfFeature other) {
+        running.extensions.forEach(it -> it.ask(other));
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted(), watch.failing());
         running.prober.probe(watch.probed());
@@ -196,6 +206,13 @@ public final class KernelWorker {
         // kube-proxy keeps conntrack on.
         tracked = host.kubernetes() ? Set.of() : remove.drained();
       }
+    }
+  }
+
+  private void deleteClosed(Set<ServiceIp> ips) {
+    Parts running = parts;
+    if (running != null) {
+      running.inspector.regain(ips);
     }
   }
 
@@ -218,14 +235,13 @@ public final class KernelWorker {
 
   public List<Problem> problems() {
     Parts running = parts;
-    return running != null
-        ? Stream.of(
-                running.inspector.problems(),
-                running.forwarder.problems(),
-                running.divider.problems())
-            .flatMap(List::stream)
-            .toList()
-        : List.of();
+    if (running == null) {
+      return List.of();
+    }
+    List<Problem> all = new ArrayList<>(running.inspector.problems());
+    all.addAll(running.forwarder.problems());
+    running.extensions.forEach(it -> all.addAll(it.problems()));
+    return all;
   }
 
   /** Applies the last rules, and leaves them to expire. */
@@ -242,7 +258,9 @@ public final class KernelWorker {
       running.paths.routine.stop();
       running.inspector.routine.stop();
       running.forwarder.upkeep.close(limitNanos);
-      running.divider.upkeep.close(limitNanos);
+      for (ForwardingExtension extension : running.extensions) {
+        extension.close(limitNanos);
+      }
     }
   }
 }

@@ -106,7 +106,7 @@ public final class Upkeep {
   }
 
   /** The same, but waits for a late thread until {@code limitNanos}. */
-  void close(long limitNanos) throws InterruptedException {
+  public void close(long limitNanos) throws InterruptedException {
     routine.stop();
     long waitNanos = Math.max(END_NANOS, limitNanos - System.nanoTime());
     if (started && !routine.awaitEnd(Duration.ofNanos(waitNanos))) {

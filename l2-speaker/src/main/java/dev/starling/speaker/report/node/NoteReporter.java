@@ -3,12 +3,14 @@ package dev.starling.speaker.report.node;
 import dev.starling.core.Note;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.serve.log.LapseSummary;
+import dev.starling.speaker.serve.log.NoteLine;
 import dev.starling.speaker.serve.log.NoteLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +25,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
   private static final int EARLY_MAX = 1_024;
 
   private final NoteLog log = new NoteLog(LOG);
-  private final LapseSummary lapses = new LapseSummary(log::write);
+  private final LapseSummary lapses;
   private final Instant executed;
   private final List<Note> early = new ArrayList<>();
   private final Runnable joining;
@@ -37,7 +39,8 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
    * @param executed when the process was started
    * @param joining what follows the first view; must only hand over
    */
-  public NoteReporter(Instant executed, Runnable joining) {
+  public NoteReporter(Instant executed, Function<Note, NoteLine> lineOf, Runnable joining) {
+    lapses = new LapseSummary(lineOf, log::write);
     this.executed = executed;
     this.joining = joining;
   }

@@ -10,6 +10,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.event.Level;
 
@@ -25,6 +26,7 @@ public final class LapseSummary {
 
   private record Held(Note note, long nanos) {}
 
+  private final Function<Note, NoteLine> lineOf;
   private final ObjLongConsumer<NoteLine> log;
   private final List<Held> held = new ArrayList<>();
 
@@ -37,7 +39,8 @@ public final class LapseSummary {
   private long endNanos = Instants.NEVER;
   private int lapses;
 
-  public LapseSummary(ObjLongConsumer<NoteLine> log) {
+  public LapseSummary(Function<Note, NoteLine> lineOf, ObjLongConsumer<NoteLine> log) {
+    this.lineOf = lineOf;
     this.log = log;
   }
 
@@ -171,7 +174,7 @@ public final class LapseSummary {
   }
 
   private void release() {
-    held.forEach(it -> log.accept(NoteLine.of(it.note), it.nanos));
+    held.forEach(it -> log.accept(lineOf.apply(it.note), it.nanos));
     held.clear();
   }
 }

@@ -4,14 +4,12 @@ import dev.starling.core.FlightRecord;
 import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.absence.restart.Grace;
-import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.slf4j.event.Level;
 
 /**
@@ -30,11 +28,11 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
     fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
   }
 
-  /** The line for a note. */
+  /** Returns the line for a note, unless an optional feature has the words for it. */
   public static NoteLine of(Note note) {
     return switch (note) {
-      case Note.OfFeature other ->
-          throw new IllegalArgumentException("no feature has words for " + other);
+      case Note.OfFeature _, Note.SharesChanged _ ->
+          throw new IllegalArgumentException("no feature has words for " + note);
       case Note.StateChanged changed -> stateChanged(changed);
       case Note.ViewInstalled view -> viewInstalled(view);
       case Note.Suspected(String node, long silentMillis) ->
@@ -81,7 +79,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.StallEnded ended -> stallEnded(ended);
       case Note.ConnectionDrainBegan began -> connectionDrainBegan(began);
       case Note.ConnectionDrainEnded ended -> connectionDrainEnded(ended);
-      case Note.SharesChanged changed -> sharesChanged(changed);
+
       case Note.DampingBegan began -> dampingBegan(began);
       case Note.DampingEnded(String service) -> dampingEnded(service);
       case Note.PauseEnded ended -> pauseEnded(ended);
@@ -291,31 +289,8 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + ended.reason());
   }
 
-  private static NoteLine sharesChanged(Note.SharesChanged changed) {
-    BalanceStatus status = changed.status();
-    List<String> groups = new ArrayList<>();
-    for (BalanceStatus.Shares group : status.groups()) {
-      groups.add(
-          group.weights().keySet().stream()
-              .map(node -> node + " " + Math.round(100 * group.of(node)) + "%")
-              .collect(Collectors.joining(", ")));
-    }
-    String shares = String.join("; ", groups);
-    String alone = status.alone() == null ? "" : status.alone().name();
-    return new Draft("shares-changed", Level.INFO)
-        .with("ip", changed.ip())
-        .with("ips", changed.ips())
-        .with("shares", shares)
-        .with("alone", alone)
-        .says(
-            "new flows to "
-                + firstOf(changed.ip(), changed.ips())
-                + " go to "
-                + (shares.isEmpty() ? "no node" : shares)
-                + (alone.isEmpty() ? "" : ": " + alone.toLowerCase(Locale.ROOT).replace('_', ' ')));
-  }
-
-  private static String firstOf(String ip, int ips) {
+  /** Names a group of {@code ips} IPs by its first one. */
+  public static String firstOf(String ip, int ips) {
     return ips == 1 ? ip : ip + " and " + (ips - 1) + " more";
   }
 
@@ -429,22 +404,22 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   }
 
   /** A line that is being filled. */
-  private static final class Draft {
+  public static final class Draft {
     private final String event;
     private final Level level;
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    private Draft(String event, Level level) {
+    public Draft(String event, Level level) {
       this.event = event;
       this.level = level;
     }
 
-    private Draft with(String key, Object value) {
+    public Draft with(String key, Object value) {
       fields.put(key, value instanceof Enum<?> word ? word.name() : value);
       return this;
     }
 
-    private NoteLine says(String message) {
+    public NoteLine says(String message) {
       return new NoteLine(event, level, message, fields);
     }
   }

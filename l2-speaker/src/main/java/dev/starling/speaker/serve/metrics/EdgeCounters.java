@@ -3,8 +3,8 @@ package dev.starling.speaker.serve.metrics;
 import dev.starling.arpndp.responder.AnswerKind;
 import dev.starling.arpndp.responder.Counters;
 import dev.starling.arpndp.responder.FrameDropReason;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.Subnet;
-import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.loop.EventQueue;
@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the metrics need beyond the status.
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param queueDepth events that wait for the loop
  * @param loopLagNanos how long the last event waited
  * @param subnets those in which the node has an address, by link
- * @param deadNodes null for a speaker that ignores dead nodes
+ * @param features what the edges of the optional features count
  */
 public record EdgeCounters(
     List<Count> answered,
@@ -39,7 +38,7 @@ public record EdgeCounters(
     long loopLagNanos,
     long addressErrors,
     Map<String, List<Subnet>> subnets,
-    @Nullable MarkerStatus deadNodes) {
+    FeatureValues features) {
 
   /**
    * A count of frames since the start.
@@ -55,7 +54,7 @@ public record EdgeCounters(
       Loop loop,
       NotificationDispatcher notifications,
       long addressErrors,
-      @Nullable MarkerStatus deadNodes) {
+      FeatureValues features) {
     Map<String, Long> lost = new TreeMap<>(queue.lost());
     lost.put("Note", notifications.lost());
     Map<String, List<Subnet>> subnets = new TreeMap<>();
@@ -69,7 +68,7 @@ public record EdgeCounters(
         loop.lagNanos(),
         addressErrors,
         subnets,
-        deadNodes);
+        features);
   }
 
   private static List<Count> answered(PortTable ports) {

@@ -4,6 +4,7 @@ import dev.starling.core.FlightRecord;
 import dev.starling.core.Note;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerState;
+import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.NodeStatus;
 import java.util.HashMap;
@@ -245,7 +246,7 @@ public final class SpeakerMetrics {
     sample.set(Metrics.ADDRESS_ERRORS, edges.addressErrors());
     sample.set(Metrics.QUEUE_DEPTH, edges.queueDepth());
     sample.set(Metrics.LOOP_LAG, edges.loopLagNanos() / 1e9);
-    DeadNodeMetrics.sample(edges.deadNodes(), sample);
+    DeadNodeMetrics.sample(edges.features().get(MarkerStatus.class), sample);
   }
 
   static String word(Enum<?> value) {

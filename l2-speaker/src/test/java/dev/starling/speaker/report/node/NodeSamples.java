@@ -182,7 +182,7 @@ public final class NodeSamples {
         1_500_000,
         6,
         Map.of(),
-        deadNodes);
+        deadNodes == null ? FeatureValues.NONE : FeatureValues.NONE.with(deadNodes));
   }
 
   /** Returns the metrics of {@link #host}, after one note of each kind. */

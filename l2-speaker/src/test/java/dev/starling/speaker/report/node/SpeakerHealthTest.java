@@ -21,6 +21,7 @@ import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.loop.ScriptedMembership;
+import dev.starling.speaker.serve.log.NoteLine;
 import dev.starling.speaker.serve.metrics.EdgeCounters;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.speaker.source.KubernetesReport;
@@ -47,7 +48,7 @@ class SpeakerHealthTest {
   private final FrameLease permit = new FrameLease(membership::leaseUntilNanos, 0);
   private final PortTable table = new PortTable(this::now, permit);
   private final NoteReporter reporter =
-      new NoteReporter(Instant.now(), () -> joinings.add("joined"));
+      new NoteReporter(Instant.now(), NoteLine::of, () -> joinings.add("joined"));
   private final NotificationDispatcher notifications = new NotificationDispatcher(reporter);
   private final Loop loop =
       new Loop(

@@ -14,7 +14,7 @@ class LapseSummaryTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final List<NoteLine> lines = new ArrayList<>();
-  private final LapseSummary summary = new LapseSummary((line, _) -> lines.add(line));
+  private final LapseSummary summary = new LapseSummary(NoteLine::of, (line, _) -> lines.add(line));
 
   private void lose(long nanos) {
     summary.write(new Note.LeaseChanged(false, 900), nanos);

@@ -6,6 +6,7 @@ import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +73,7 @@ class NoteLineTest {
   void everyNoteHasALine() {
     String lines =
         Samples.NOTES.stream()
-            .map(NoteLine::of)
+            .map(SpeakerFeatures::lineOf)
             .map(line -> line.level() + " " + line.event() + ": " + line.message() + "\n")
             .collect(Collectors.joining());
     assertThat(lines).isEqualTo(LINES);
@@ -97,7 +98,8 @@ class NoteLineTest {
       }
       List<String> components =
           Arrays.stream(note.getClass().getRecordComponents()).map(c -> c.getName()).toList();
-      assertThat(NoteLine.of(note).fields().keySet()).containsExactlyElementsOf(components);
+      assertThat(SpeakerFeatures.lineOf(note).fields().keySet())
+          .containsExactlyElementsOf(components);
       // They would replace the line's own.
       assertThat(components).doesNotContain("time", "level", "logger", "event", "message", "nanos");
     }
@@ -108,7 +110,7 @@ class NoteLineTest {
     var alone =
         BalanceSamples.of("web", Map.of("n1", 1), Map.of(), BalanceStatus.Alone.OWNER_UNABLE);
 
-    assertThat(NoteLine.of(new Note.SharesChanged("10.0.0.80", 1, alone)).fields())
+    assertThat(SpeakerFeatures.lineOf(new Note.SharesChanged("10.0.0.80", 1, alone)).fields())
         .isEqualTo(
             Map.of("ip", "10.0.0.80", "ips", 1, "shares", "n1 100%", "alone", "OWNER_UNABLE"));
   }

@@ -6,6 +6,7 @@ import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.SpeakerStatus.LinkStatus;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.report.node.StatusAssembler;
@@ -35,7 +36,7 @@ class LinkMetricsTest {
                   0,
                   0,
                   subnets,
-                  null));
+                  FeatureValues.NONE));
 
   @Test
   void aVanishedInterfaceLosesItsGaugesAndCounters() {

@@ -7,6 +7,7 @@ import dev.starling.core.Note;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.health.PrivateText;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorRole;
 import dev.starling.membership.MembershipStatus;
@@ -62,7 +63,7 @@ class SpeakerMetricsTest {
         1_500_000,
         0,
         Map.of(),
-        null);
+        FeatureValues.NONE);
   }
 
   /** Returns a strained member whose two peers have the first of its keys. */

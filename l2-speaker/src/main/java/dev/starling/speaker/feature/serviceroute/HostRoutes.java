@@ -1,6 +1,5 @@
-package dev.starling.speaker.announce.address;
+package dev.starling.speaker.feature.serviceroute;
 
-import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.NetlinkRoutes;
 import dev.starling.core.Effect.SetAddresses;
 import dev.starling.core.announce.serviceroute.RouteWish;
@@ -8,6 +7,7 @@ import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.speaker.announce.address.AddressFollower;
 import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when the services' kernel routes are set and removed, and runs {@link RouteGuards}. */
-final class HostRoutes {
+final class HostRoutes implements AddressFollower {
   /**
    * How long after settling the previous speaker's routes are left alone. This speaker's first
    * claim may wait that long for probes and for peers, and then needs them.
@@ -40,31 +40,26 @@ final class HostRoutes {
   /** Guarded by this. */
   private long done;
 
-  /**
-   * Creates an instance that has set no route yet.
-   *
-   * @param joined whether the speaker has joined its group. Until then no route is changed, because
-   *     another speaker may still run on this host.
-   * @param wake asks for a call of {@link #maintain}, on any thread
-   */
-  HostRoutes(HostNetwork host, BooleanSupplier joined, Runnable wake) {
-    guards = new RouteGuards(wake);
-    this.joined = joined;
-    keeper = new RouteKeeper(host, new NetlinkRoutes(), System::nanoTime);
+  HostRoutes(Context thread) {
+    guards = new RouteGuards(thread.wake());
+    joined = thread.joined();
+    keeper = new RouteKeeper(thread.host(), new NetlinkRoutes(), System::nanoTime);
   }
 
   /**
    * Records the request that {@link #await} must wait for. The loop calls it before it can start
    * {@code onClaim}.
    */
-  void expect(SetAddresses request) {
+  @Override
+  public void expect(SetAddresses request) {
     if (!RouteWish.of(request).wanted().isEmpty()) {
       requested = request.number();
     }
   }
 
   /** Stores a request for {@link #reconcile}. Call it before the request's addresses are added. */
-  void take(SetAddresses request, long madeNanos) {
+  @Override
+  public void take(SetAddresses request, long madeNanos) {
     // A route waits for its IP's address, which may wait for its forwarding rule. onClaim waits
     // until all routes are ready.
     RouteWish routes = RouteWish.of(request);
@@ -81,7 +76,8 @@ final class HostRoutes {
   }
 
   /** Sets the routes, and wakes {@link #await}. The host must already have their service IPs. */
-  void reconcile() {
+  @Override
+  public void reconcile() {
     if (joined.getAsBoolean()) {
       keeper.reconcile();
       synchronized (this) {
@@ -92,7 +88,8 @@ final class HostRoutes {
   }
 
   /** Waits until the routes that the core has asked for are set or refused, for at most 1 s. */
-  synchronized void await() {
+  @Override
+  public synchronized void await() {
     long awaited = requested;
     long endNanos = System.nanoTime() + COMMAND_WAIT_NANOS;
     try {
@@ -108,7 +105,8 @@ final class HostRoutes {
    * Does the background work: removes the routes of earlier speakers once, and starts or ends the
    * {@link RouteGuards}.
    */
-  void maintain(BooleanSupplier settled) {
+  @Override
+  public void maintain(BooleanSupplier settled) {
     long now = System.nanoTime();
     if (settledNanos == null && joined.getAsBoolean() && settled.getAsBoolean()) {
       settledNanos = now;
@@ -120,13 +118,14 @@ final class HostRoutes {
     guards.follow(keeper.installed(), now);
   }
 
-  /** Whether {@link #maintain} has work that becomes due without an event, and must be polled. */
-  boolean hasTimedWork(long nowNanos) {
+  @Override
+  public boolean hasTimedWork(long nowNanos) {
     return !leftoversRemoved || !guards.areProven(nowNanos);
   }
 
   /** Has {@link #close} leave the routes of the services that keep their owner in a restart. */
-  void expectRestart(SpeakerSettings config) {
+  @Override
+  public void expectRestart(SpeakerSettings config) {
     kept =
         config.services().stream()
             .filter(service -> !service.announce().ownerOnly())
@@ -134,18 +133,21 @@ final class HostRoutes {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  void close() {
+  @Override
+  public void close() {
     if (joined.getAsBoolean()) {
       keeper.close(kept);
       guards.follow(keeper.installed(), System.nanoTime());
     }
   }
 
-  List<ServiceRouteFields.Route> status() {
-    return keeper.status();
+  @Override
+  public ServiceRouteFields statusFields() {
+    return new ServiceRouteFields(keeper.status());
   }
 
-  List<Problem> problems() {
+  @Override
+  public List<Problem> problems() {
     return Stream.concat(keeper.problems().stream(), guards.problems().stream()).toList();
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.speaker.announce.address;
+package dev.starling.speaker.feature.serviceroute;
 
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.core.announce.serviceroute.ServiceRoute;

@@ -1,4 +1,4 @@
-package dev.starling.speaker.connections.gateway;
+package dev.starling.speaker.feature.gateway;
 
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.HostRouting.Card;

@@ -1,10 +1,11 @@
-package dev.starling.speaker.connections.kernel;
+package dev.starling.speaker.feature.balance;
 
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.core.Event;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.connections.kernel.ClientLink;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collection;

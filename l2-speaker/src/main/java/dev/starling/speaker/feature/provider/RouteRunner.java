@@ -1,4 +1,4 @@
-package dev.starling.speaker.apps.hooks;
+package dev.starling.speaker.feature.provider;
 
 import dev.starling.core.Event;
 import dev.starling.core.announce.provider.RouteCommand;
@@ -12,6 +12,8 @@ import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Program;
 import dev.starling.settings.config.provider.ProviderSettings;
 import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.apps.hooks.HookStatus;
+import dev.starling.speaker.apps.hooks.Invocation;
 import dev.starling.status.node.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Runs each {@code routeCommand} that the core asks for. The core limits their number. */
-public final class RouteRunner {
+final class RouteRunner {
   private static final String COMMAND = ApplicationStatus.ROUTE_COMMAND;
   private static final long KILL_MILLIS = 300;
 
@@ -31,13 +33,13 @@ public final class RouteRunner {
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("command").factory());
   private final Map<String, HookStatus> status = new ConcurrentSkipListMap<>();
 
-  public RouteRunner(SpeakerSettings config) {
+  RouteRunner(SpeakerSettings config) {
     node = config.node();
     configure(config);
   }
 
   /** Lists the services of new settings in the status. */
-  public void configure(SpeakerSettings config) {
+  void configure(SpeakerSettings config) {
     List<String> names =
         config.services().stream()
             .filter(it -> ProviderSettings.isRouted(it))
@@ -48,7 +50,7 @@ public final class RouteRunner {
   }
 
   /** Starts a command, and posts its end to {@code core}. Does not block. */
-  public synchronized void start(RouteIp request, Consumer<Event> core) {
+  synchronized void start(RouteIp request, Consumer<Event> core) {
     if (!threads.isShutdown()) {
       threads.execute(
           () -> core.accept(new RouteCommandEnded(request.ip(), run(request).error().toString())));
@@ -71,12 +73,12 @@ public final class RouteRunner {
   }
 
   /** Returns the command of each service that has one. */
-  public List<ApplicationStatus.Command> status() {
+  List<ApplicationStatus.Command> status() {
     return status.values().stream().map(it -> it.report(System.nanoTime())).toList();
   }
 
   /** Kills the commands that still run. */
-  public void stop() throws InterruptedException {
+  void stop() throws InterruptedException {
     synchronized (this) {
       threads.shutdownNow();
     }

@@ -1,4 +1,4 @@
-package dev.starling.speaker.announce.address;
+package dev.starling.speaker.feature.serviceroute;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;

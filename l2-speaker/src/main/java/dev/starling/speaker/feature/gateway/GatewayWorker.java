@@ -1,4 +1,4 @@
-package dev.starling.speaker.connections.gateway;
+package dev.starling.speaker.feature.gateway;
 
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
@@ -10,6 +10,7 @@ import dev.starling.netfilter.gateway.RoutingRules;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.kernel.Routine;
 import dev.starling.speaker.connections.kernel.Upkeep;
+import dev.starling.speaker.feature.FeatureEdge;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The thread that keeps the gateways of the plan, whichever node owns their IPs. The rules attract
  * no traffic, so they have no lifetime, and serve on through a restart or a crash.
  */
-public final class GatewayWorker implements Upkeep.Keeper {
+final class GatewayWorker implements FeatureEdge, Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayWorker.class);
 
   private static final Duration EVENT_INTERVAL = Duration.ofMillis(50);
@@ -38,21 +39,24 @@ public final class GatewayWorker implements Upkeep.Keeper {
   private boolean searched;
   private long turnNanos = System.nanoTime() - POLL_NANOS;
 
-  public GatewayWorker(KernelWorker.Host host) {
+  GatewayWorker(KernelWorker.Host host) {
     this.host = host;
   }
 
   /** Allows changes to the host. Until the first plan, an earlier speaker's rules stay. */
+  @Override
   public void begin() {
     upkeep.start(this);
   }
 
+  @Override
   public void plan(Event.PlanChanged next) {
     plan = next;
     upkeep.wake();
   }
 
-  public List<Problem> problems() {
+  @Override
+  public List<Problem> hostProblems() {
     Exception failure = upkeep.failure();
     return failure == null
         ? problems
@@ -126,7 +130,8 @@ public final class GatewayWorker implements Upkeep.Keeper {
   }
 
   /** Ends the thread, and leaves the rules. */
-  public void end() throws InterruptedException {
+  @Override
+  public void leaveHost() throws InterruptedException {
     upkeep.close();
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.speaker.connections.kernel;
+package dev.starling.speaker.feature.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BucketHashing;
@@ -15,6 +15,8 @@ import dev.starling.netfilter.ServiceFlows;
 import dev.starling.netfilter.balance.BalanceTable;
 import dev.starling.netfilter.balance.Buckets;
 import dev.starling.netfilter.balance.SampledFlow;
+import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.connections.kernel.Upkeep;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
