@@ -31,8 +31,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for the stored configuration, and for Events about refusals and kept IPs. Each one
- * blocks.
+ * The requests for the Lease object {@value #NAME}, and for Events about refused edits and kept
+ * IPs. Each one blocks.
+ *
+ * <p>An annotation of that Lease holds the last accepted version of every pool, advertisement and
+ * BGP object. Suppose that an edit breaks a pool, and then n3 restarts. n1 and n2 remember the pool
+ * as it was, but n3 would know only the broken one, and would announce none of its IPs. It reads
+ * the earlier version here. The Lease serves only as storage, and has no holder.
+ *
+ * <p>All speakers write it. An update names the version that was read, so if n1 and n2 write at
+ * once, one of them fails and reads the other's copy first.
  */
 public final class AcceptedLease {
   public static final String NAME = "starling-accepted";

@@ -40,9 +40,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives {@link Acceptance} the time and the stored copy, and reports what it refuses and keeps. The
- * speakers may not watch Leases, so each reads the copy at its start, before a write, when an IP
- * outside its pools appears, and while it refuses or keeps anything.
+ * Keeps invalid edits of pools, advertisements and BGP objects away from the plan, and keeps an IP
+ * in use announced when its pool or advertisement disappears.
+ *
+ * <p>Starling has no admission webhook, so the API server stores such an edit, and every speaker
+ * sees it at once. Suppose that a typo breaks a pool's only range. Without this gate, all nodes
+ * would stop announcing its IPs. Instead, each plan passes through {@link #review}, which replaces
+ * a refused object with its last accepted version. {@link Acceptance} makes those decisions. This
+ * class gives it the time and the stored copy, and reports the results as problems and Events.
+ *
+ * <p>If n3 restarts after the typo, the API server has only the broken pool for it. So the speakers
+ * store what they have accepted in a Lease object, and each also in a file. They may not watch
+ * Leases, so each reads the copy at its start, before a write, when an IP outside its pools
+ * appears, and every 5 s while it refuses or keeps anything. The requests run on a thread of their
+ * own, and only the first snapshot waits for one. {@code RefusedEditsTest} and {@code IpsInUseTest}
+ * show the decisions.
  */
 public final class EditGate implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EditGate.class);
@@ -63,11 +75,21 @@ public final class EditGate implements AutoCloseable {
   private volatile @Nullable Snapshot live;
   private volatile List<Refusal> refusals = List.of();
   private volatile List<IpsInUse.Entry> kept = List.of();
+
+  /** Whether an IP from an unknown pool has appeared, so that the Lease must be read once more. */
   private volatile boolean unsure;
+
   private volatile String storeError = "";
+
+  /** The state last handed on for storing; null until a review has seen the adopted copy. */
   private @Nullable Accepted offered;
+
+  /** The UIDs of the Services whose IPs no known pool has had. */
   private Set<String> unproven = Set.of();
+
+  /** Whether a review has seen objects from the API server, and not only from the cache file. */
   private boolean fresh;
+
   private boolean polling;
 
   /** The outcome of a review, and whether it was of objects from the API server. */
@@ -155,6 +177,7 @@ public final class EditGate implements AutoCloseable {
     return new Passed(outcome, fresh);
   }
 
+  /** The allocator reports an IP without a pool itself, so a second report would repeat it. */
   private boolean isReported(IpsInUse.Entry entry) {
     return !(config.assign() && entry.isKnownToAllocator());
   }
@@ -166,6 +189,7 @@ public final class EditGate implements AutoCloseable {
     }
   }
 
+  /** Reads and updates the Lease, and schedules the next read if one is needed. */
   private void exchange() {
     AcceptedLease open = lease;
     if (open == null) {
@@ -227,7 +251,10 @@ public final class EditGate implements AutoCloseable {
     return true;
   }
 
-  /** Returns null for a damaged copy, which the next write replaces. */
+  /**
+   * Returns null for a damaged copy, which the next write replaces. A copy in a later release's
+   * format fails instead, so that an older speaker does not overwrite it during an upgrade.
+   */
   private static @Nullable Accepted decode(String text) throws IOException {
     try {
       return AcceptedCodec.read(text);

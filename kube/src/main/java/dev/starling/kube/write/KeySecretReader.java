@@ -12,7 +12,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads a Secret's version and timestamps, but not its data. */
+/**
+ * Reads when the key's Secret was created and last rotated, so that a speaker can tell when the
+ * next rotation is due. The version makes that write conditional, so that two speakers do not both
+ * rotate. The Secret's data is skipped: the code that writes to the API server never sees the key.
+ */
 public final class KeySecretReader implements ObjectReader<KeySecret> {
   private static final MetadataReader METADATA =
       MetadataReader.withAnnotation(KeyRotation.ROTATED_AT::equals);

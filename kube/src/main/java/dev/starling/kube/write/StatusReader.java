@@ -14,7 +14,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads {@code ServiceL2Status} and {@code ServiceBGPStatus} objects of any speaker. */
+/**
+ * Reads the {@code ServiceL2Status} and {@code ServiceBGPStatus} objects of any speaker.
+ *
+ * <p>A speaker compares them with what it announces. Without that, it could not repair one of its
+ * own that was edited or deleted, nor remove one that a dead node has left behind.
+ */
 public final class StatusReader implements ObjectReader<SeenStatus> {
   static final String NODE = "metallb.io/node";
   static final String SERVICE_NAME = "metallb.io/service-name";

@@ -15,9 +15,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One speaker's accepted configuration and kept IPs, which the speakers share through a Lease. A
- * speaker that finds the Lease changed adopts its content, and validates the live objects against
- * that. Not thread-safe.
+ * One speaker's accepted configuration and kept IPs. The <em>accepted</em> version of a pool,
+ * advertisement or BGP object is its last one that {@link Review} did not refuse. A <em>kept</em>
+ * IP is one that a Service still uses, although its pool or advertisement is gone ({@link
+ * IpsInUse}). Not thread-safe.
+ *
+ * <p>Both depend on history, which the speakers may see differently. Suppose that two overlapping
+ * pools are created at once, and n1 sees A first, and n2 sees B first. Each would refuse the other
+ * pool for good, and they would disagree on which IPs to announce. So the speakers share one copy
+ * through a Lease object. A speaker that finds it changed adopts its content, and validates the
+ * live objects against that. The same copy tells a restarted speaker what was in force. {@code
+ * RefusedEditsTest.speakersThatSawTwoOverlappingPoolsInDifferentOrdersAgree} shows the example.
  */
 public final class Acceptance {
   /** The kubelets bring a changed ConfigMap to their nodes within about two minutes. */
@@ -32,6 +40,7 @@ public final class Acceptance {
   /** The pools of this speaker's settings when the Lease last had the same. */
   private @Nullable List<AdvertisedPool> storedOwn;
 
+  /** When the Lease was first seen with newer pools of the settings than this speaker has. */
   private @Nullable Long supersededNanos;
 
   /** The outcome of a review. */
@@ -43,6 +52,7 @@ public final class Acceptance {
     }
   }
 
+  /** The last review and its inputs. Most snapshots differ only in Services, and reuse it. */
   private record Reviewed(
       Configuration live,
       List<SortedMap<String, String>> nodes,
@@ -125,7 +135,13 @@ public final class Acceptance {
     return supersededNanos != null || !accepted.kept().isEmpty();
   }
 
-  /** Whether another speaker has stored a change of the settings that has not arrived here yet. */
+  /**
+   * Whether another speaker has stored a change of the settings that has not arrived here yet.
+   *
+   * <p>The kubelet of n1 brings a new pool a minute before that of n2. If n2 wrote its older pools
+   * back, the two would overwrite each other, and n2 would not learn of the new range. So n2 leaves
+   * the Lease alone for {@link #SETTINGS_LAG}. {@code IpsInUseTest} shows that.
+   */
   private boolean awaitsSettings(List<AdvertisedPool> own, long nowNanos) {
     boolean same = stored == null || stored.configuration().ownPools().equals(own);
     if (stored != null && same) {

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What is in force, and what the speakers store for one another.
+ * What is in force: the accepted version of each object, and the IPs that stay announced without
+ * their pool or advertisement. {@link Acceptance} makes it, and the speakers store it in a Lease
+ * object, so that one that restarts announces the same IPs as its peers.
  *
  * @param kept by the UID of the Service
  * @param yielded the MAC address of the other machine, for each kept IP that has yielded to one

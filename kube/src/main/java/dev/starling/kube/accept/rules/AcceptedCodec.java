@@ -33,14 +33,20 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of a configuration: a line with the version, a cache file with the pools and
- * L2Advertisements, a line break, and a BGP cache file with a list for each other known kind.
+ * Converts the accepted configuration to and from the text that the speakers share in a Lease
+ * object. A speaker that restarts during a refused edit has only this text to learn the version in
+ * force. Speakers of other releases read it too, so {@code StoredFilesTest} keeps a sample of each
+ * format.
+ *
+ * <p>The text has a line with the version, a cache file with the pools and L2Advertisements, a line
+ * break, and a BGP cache file with a list for each other known kind.
  *
  * <p>Two more lists have the pools of the settings and the pools of kept IPs. Each entry has its
  * pool and that pool's advertisements as a text of the same form. A last list, which release 0.4
  * skips, has an entry for each IP that has yielded.
  *
- * <p>The Lease omits a BGPPeer's password, which a starting speaker takes from the edited object.
+ * <p>The text omits a BGPPeer's password, because whoever may read Leases would see it. A starting
+ * speaker takes the password from the edited object.
  */
 public final class AcceptedCodec {
   private static final String WORD = "starling-accepted ";

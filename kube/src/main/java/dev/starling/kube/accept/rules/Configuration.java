@@ -21,11 +21,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of each pool, advertisement and BGP object.
+ * One version of each pool, advertisement and BGP object: either as the user wrote them, or as the
+ * speakers have accepted them. {@link Review} compares the two, and {@code applyTo} puts the
+ * accepted objects in place of the written ones before planning.
+ *
+ * <p>A kind that is unknown differs from one without objects. n1 may not read the BGP kinds at all,
+ * and must not take that for the deletion of the BGPPeers that n2 has accepted.
  *
  * @param kinds those that are known, even if they have no object
  * @param objects an {@link AddressPool}, an {@link AdvertisedPool} of the settings, an {@link
- *     Advertisement} or a {@link BgpObject}
+ *     L2Advertisement} or a {@link BgpObject}
  */
 public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> objects) {
   public static final String POOL = "IPAddressPool";

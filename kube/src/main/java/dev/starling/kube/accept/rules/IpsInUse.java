@@ -25,13 +25,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the IPs of a Service announced until it has others, is deleted or changes its type. They
- * stay with the pool and the advertisements that had them last, which still limit the nodes and
- * interfaces. A status alone proves nothing: a pool must have had the IPs while the Service did.
+ * Keeps the IPs of a Service announced until it has others, is deleted or changes its type.
+ *
+ * <p>Suppose that a deployment tool prunes a pool or its advertisement by mistake, or renames one
+ * in two writes. Each deletion is valid, so {@link Review} accepts it, and all Services of the pool
+ * would lose their clients at once. Instead, their IPs stay with the pool and the advertisements
+ * that had them last, which still limit the nodes and interfaces.
+ *
+ * <p>A Service's status alone proves nothing: a pool must have had the IPs while the Service did.
+ * Otherwise whoever can write a status could have any address announced, such as the router's.
  *
  * <p>A pool may also be deleted because its range has moved to another cluster. So an IP that no
  * pool has yields to another machine that announces it. It stays silent until a pool has it again,
- * because it would otherwise take the clients back during each outage of that machine.
+ * because it would otherwise take the clients back during each outage of that machine. {@code
+ * IpsInUseTest} shows each of these cases.
  */
 public final class IpsInUse {
   private final String namespace;

@@ -19,7 +19,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds what is wrong with pools and L2Advertisements. */
+/**
+ * Finds what is wrong with pools and L2Advertisements. {@link Review} runs these checks before and
+ * after a change, and refuses a change that adds a violation.
+ *
+ * <p>Without them, a typo in a range would remove that range, and a second pool that overlaps the
+ * first would leave it open whose advertisements apply to an IP. A violation names all objects that
+ * take part in it, so that the review can blame the one that has changed. {@code RefusedEditsTest}
+ * lists the refused edits.
+ */
 final class PoolChecks {
 
   private record Owned(AddressRange range, ObjectKey pool) {

@@ -7,7 +7,14 @@ import dev.starling.kube.model.bgp.BgpKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A way to announce the IPs of a pool. */
+/**
+ * A way to announce the IPs of a pool.
+ *
+ * <p>An IP in use keeps its last advertisement of each protocol separately. If a pool loses its
+ * L2Advertisement, its BGP routes may not reach the clients on the local network, so they are no
+ * substitute. To end one protocol on purpose, the user names it in an annotation of the pool. This
+ * enum links that word to the kind of advertisement; {@code IpsInUseTest} shows both.
+ */
 public enum PoolProtocol {
   LAYER2(WithdrawAnnotation.LAYER2, Configuration.LAYER2),
   BGP(WithdrawAnnotation.BGP, BgpKind.ADVERTISEMENT.title());

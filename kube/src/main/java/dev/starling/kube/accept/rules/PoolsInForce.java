@@ -18,7 +18,17 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The pools that count in a configuration, each with its advertisements. */
+/**
+ * The pools that count in a configuration, each with its advertisements. Those of the settings
+ * count only while there is no IPAddressPool.
+ *
+ * <p>{@link IpsInUse} compares two of these, from before and after a change, to find the IPs that
+ * the change would silence. It must tell an accident from an intent. If the advertisement of a pool
+ * is deleted, the pool's Services keep it. If its selectors are edited to exclude a node or a
+ * Service, the edit takes effect, even for a kept IP. Without that distinction, either one deletion
+ * would cut off all clients, or no edit could restrict an IP in use. {@code IpsInUseTest} shows
+ * both.
+ */
 final class PoolsInForce {
   static final PoolsInForce NONE = new PoolsInForce(Configuration.NONE);
 

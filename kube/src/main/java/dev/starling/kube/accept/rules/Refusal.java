@@ -4,7 +4,9 @@ import dev.starling.kube.client.json.ApiStatus;
 import dev.starling.kube.model.Violation.ObjectKey;
 
 /**
- * A change that does not take effect.
+ * A change of a pool, advertisement or BGP object that does not take effect. {@link Review} makes
+ * it. The API server has already stored the change, so the user learns of the refusal only from the
+ * problem in the status and the Event that are made of this record.
  *
  * @param reason one camelCase word
  */

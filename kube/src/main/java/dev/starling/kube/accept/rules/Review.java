@@ -22,10 +22,18 @@ import java.util.stream.Stream;
 
 /**
  * Accepts each change of the configuration that adds no violation, as an admission webhook would.
- * Only changes are checked: the first objects of a kind are accepted as they are, so that an
+ *
+ * <p>Suppose that one {@code kubectl apply} breaks the range of pool A, and extends pool B. Taking
+ * both changes would silence the IPs of A, and refusing both would let one typo block all later
+ * edits. So the review tries all changes together, refuses those that are to blame for a new
+ * violation, and tries the rest again. A keeps its last accepted version, and B grows. {@code
+ * RefusedEditsTest.validChangesApplyBesideARefusedOne} shows such a case.
+ *
+ * <p>Only changes are checked: the first objects of a kind are accepted as they are, so that an
  * upgrade stops nothing that runs.
  *
- * <p>Pools and L2Advertisements never depend on BGP objects, which some speakers do not read.
+ * <p>Pools and L2Advertisements never depend on BGP objects. Some speakers do not read those, and
+ * would otherwise accept other pools than their peers.
  */
 public final class Review {
   private static final Set<String> BGP_KINDS =
@@ -98,7 +106,11 @@ public final class Review {
     return new Configuration(accepted.kinds(), objects);
   }
 
-  /** Removes the changes that are to blame from {@code trying}, and returns whether any were. */
+  /**
+   * Removes the changes that are to blame from {@code trying}, and returns whether any were. Among
+   * the changes in one violation, a creation is blamed before an edit, and an edit before a
+   * deletion. So a new pool that overlaps an edited one does not undo that edit.
+   */
   private boolean refuse(List<Violation> violations, Set<ObjectKey> trying) {
     List<Violation> caused =
         violations.stream().filter(it -> !Collections.disjoint(it.objects(), trying)).toList();

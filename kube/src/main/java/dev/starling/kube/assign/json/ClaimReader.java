@@ -11,7 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads Leases as claims. A Lease that is no well-formed claim is not kept. */
+/**
+ * Reads the Leases that are address claims. A speaker updates an IP's claim by compare-and-swap
+ * before it gives the IP to a Service, so that n1 and n2 cannot give one IP to two Services.
+ *
+ * <p>A Lease that is no well-formed claim is not kept. If one malformed holder were merely left
+ * out, the IP would look free while that Service still has it. A claim without a UID or a numeric
+ * version could not be updated on condition.
+ */
 public final class ClaimReader implements ObjectReader<Claim> {
   private static final MetadataReader METADATA =
       MetadataReader.withAnnotation(ClaimFormat.HOLDERS::equals);

@@ -14,7 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads Pods, and keeps the name of each that runs MetalLB's controller for the same Services. */
+/**
+ * Reads Pods, and keeps the name of each that runs MetalLB's controller for the same Services.
+ *
+ * <p>During a migration, that controller may still run beside the speakers. It knows nothing of
+ * their address claims, so both could give one IP to two Services, or undo each other's writes. The
+ * allocator therefore waits while such a Pod exists. A controller for another {@code
+ * loadBalancerClass}, or one that is only a webhook, is not in the way.
+ */
 public final class ControllerPodReader implements ObjectReader<ObjectName> {
   /**
    * The selectors to watch, for MetalLB's manifests and for its Helm chart. They leave out the

@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /**
- * Reads Pods, and keeps the name of each that runs kube-vip for Services, or its cloud provider. A
- * kube-vip that only holds the API server's address does not count.
+ * Reads Pods, and keeps the name of each that runs kube-vip for Services, or its cloud provider.
+ *
+ * <p>The allocator leaves kube-vip's Services alone while such a Pod exists. Otherwise two programs
+ * would write one Service's status. Many clusters keep a kube-vip that only holds the API server's
+ * address. That one does not count, or a migration would never end.
  */
 public final class KubeVipPodReader implements ObjectReader<ObjectName> {
   /** The texts that Go reads as true. */

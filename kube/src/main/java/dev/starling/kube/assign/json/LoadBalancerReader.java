@@ -28,8 +28,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /**
- * Reads Services for the allocator. It keeps those of type LoadBalancer, and of the others only
- * their external IPs. For one thread.
+ * Reads Services for the allocator: the IPs that each has, what it asks for, and the ports that
+ * decide whether it can share an IP. For one thread.
+ *
+ * <p>The allocator must know every IP in use, or it would give one away twice. So a Service of
+ * another type is kept for its external IPs. A Service with too many labels, which other readers
+ * omit, is kept too, with a {@link ForeignMark} that makes the allocator leave it alone.
  */
 public final class LoadBalancerReader implements ObjectReader<Service> {
   private static final String PURELB = "purelb.io/allocated-by";

@@ -10,7 +10,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads the labels of namespaces. For one thread. */
+/**
+ * Reads the labels of namespaces for the allocator. A pool's {@code namespaceSelectors} admit
+ * Services by those labels, so without them such a pool would give no IP. For one thread.
+ */
 public final class NamespaceReader implements ObjectReader<SortedMap<String, String>> {
   private final MetadataReader reader = MetadataReader.whole(_ -> false, new Interner<>());
 

@@ -20,7 +20,14 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Reads MetalLB's IPAddressPools with the fields that assigning needs. */
+/**
+ * Reads MetalLB's IPAddressPools with the fields that assigning needs.
+ *
+ * <p>Elsewhere, a field of the wrong JSON type reads as missing. Here that would be unsafe: a pool
+ * whose {@code namespaces} were lost would give its IPs to every tenant. So the result names the
+ * first malformed field, and {@link PoolValidator} marks the pool as faulty. {@code
+ * PoolValidatorTest} shows the cases.
+ */
 public final class PoolSpecReader implements ObjectReader<PoolSpec> {
   private static final JsonFactory FACTORY = JsonStream.factory();
   private static final PoolSpec.Allocation EMPTY_ALLOCATION =

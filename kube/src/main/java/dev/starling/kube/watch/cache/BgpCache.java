@@ -12,8 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the objects for BGP in a file beside the cache file. The passwords are not encrypted with
- * the cluster key, because a rotation would make the file unreadable.
+ * Keeps the objects for BGP in a file beside the cache file. Without it, a speaker that restarts
+ * while the API server is away would know its IPs, but no router to announce them to. {@code
+ * BgpSourceIT.theCacheStandsInForEachKindUntilTheServerAnswers} shows how such objects are used.
+ *
+ * <p>The passwords are not encrypted with the cluster key, because a rotation would make the file
+ * unreadable.
  */
 public final class BgpCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCache.class);

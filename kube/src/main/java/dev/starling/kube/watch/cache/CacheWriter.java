@@ -7,7 +7,13 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Makes the writers of the files that stand in for the API server. */
+/**
+ * Makes the writers of the files that stand in for the API server when a speaker starts without it.
+ *
+ * <p>Each file is replaced atomically and durably, because it is needed most after a power failure.
+ * It is written in the background and with pauses, so that a busy cluster neither waits for the
+ * disk nor wears it out. Content over the size limit is not written, and the earlier file stays.
+ */
 public final class CacheWriter {
   /** How long the end of a speaker waits for one such file. */
   public static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);

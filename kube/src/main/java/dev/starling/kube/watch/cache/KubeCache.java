@@ -19,8 +19,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 
 /**
- * Saves the last snapshot in a file, so that a speaker can start without the API server. Writes are
- * atomic and rate-limited.
+ * Saves the last snapshot in a file, so that a speaker can start without the API server.
+ *
+ * <p>Suppose that the control plane is down, and the speaker on n1 restarts. Without the file, it
+ * would know neither its peers nor any IP until the API server returns. Writes are atomic, so a
+ * crash leaves the earlier file. They run in the background and are rate-limited, so a slow disk
+ * delays no plan. {@code KubeCacheIT} shows the writing and each kind of unusable file.
  */
 public final class KubeCache implements AutoCloseable {
   /** The file size limit. A snapshot is smaller in the file than on the heap. */

@@ -15,7 +15,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Forwards snapshots of the cluster and stores them in the cache file. If the API server does not
- * answer at start-up, it forwards the cached snapshot once, and never after a live one.
+ * answer at start-up, it forwards the cached snapshot once.
+ *
+ * <p>Without that, a speaker that restarts during an outage of the control plane would announce
+ * nothing. The file may be old, though, and have IPs that have since moved. So it is not used while
+ * the API server is answering, however slowly, and never after a live snapshot. {@code
+ * SnapshotFallbackTest} shows each case.
  */
 public final class SnapshotFallback implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFallback.class);

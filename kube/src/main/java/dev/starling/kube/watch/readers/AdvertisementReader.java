@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /**
- * Reads MetalLB's L2Advertisements (metallb.io/v1beta1). A selector of the wrong JSON type is kept
- * as an invalid one, because a missing selector would match everything.
+ * Reads MetalLB's L2Advertisements (metallb.io/v1beta1), which say for which pools and Services the
+ * speakers answer ARP and NDP, and on which nodes and interfaces.
+ *
+ * <p>A missing selector matches everything. So one of the wrong JSON type is kept as an invalid
+ * one, and the advertisement is refused; otherwise an IP that was meant for one rack would be
+ * announced from any. {@code ObjectReadersTest} shows both cases.
  */
 public final class AdvertisementReader implements ObjectReader<L2Advertisement> {
   private static final LabelSelector EVERYTHING =

@@ -19,7 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads an object of any of MetalLB's BGP kinds, with its whole spec. */
+/**
+ * Reads an object of any of MetalLB's BGP kinds, such as a BGPPeer, with its whole spec.
+ *
+ * <p>The spec stays a tree of plain values, and the BGP planner checks it. That planner must see a
+ * field that it does not know, or that has the wrong type, to report the object. If this reader
+ * dropped a malformed {@code peers}, for example, an advertisement for one router would go to all.
+ * A value that cannot be represented is kept as {@link BgpObject#UNUSABLE} for the same reason.
+ */
 public final class BgpObjectReader implements ObjectReader<BgpObject> {
   /** The values of a selector's expression, the deepest known field, are at level 6. */
   private static final int DEPTH_MAX = 8;

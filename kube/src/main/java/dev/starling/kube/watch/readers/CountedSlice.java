@@ -22,8 +22,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An EndpointSlice with its ready Pods. They are packed, because the slices of all Services must
- * fit into memory.
+ * An EndpointSlice with the addresses of its ready Pods. {@code balance} weighs each node by its
+ * number of Pods, and the speakers need the addresses to keep connections away from a dead node's
+ * Pods.
+ *
+ * <p>Every speaker holds the slices of all Services, so an object for each Pod would fill the heap
+ * of a large cluster. The Pods are packed into one array instead, with 8 bytes for an IPv4 Pod.
+ * They are sorted, so a slice whose endpoints only change their order stays equal. {@code
+ * BalanceRulesTest} shows the counts.
  */
 public final class CountedSlice {
   private static final int OBJECT_BYTES = 48;

@@ -21,7 +21,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads Nodes. It drops the heartbeat times, so that a heartbeat causes no new snapshot. */
+/**
+ * Reads Nodes. Their labels, conditions, taints and annotations decide which of them may announce
+ * an IP, and whether one is drained.
+ *
+ * <p>A kubelet rewrites its Node's status regularly, with new heartbeat times. This reader drops
+ * those, so the result stays equal. Otherwise each heartbeat of each node would make every speaker
+ * plan all IPs again. {@code ObjectReadersTest.aNodeIsReadWithoutItsHeartbeats} shows that. For one
+ * thread.
+ */
 public final class NodeReader implements ObjectReader<KubeNode> {
   private static final Set<String> CONDITIONS = Set.of("Ready", "NetworkUnavailable");
   private static final Set<String> IP_TYPES = Set.of(KubeNode.INTERNAL_IP, KubeNode.EXTERNAL_IP);

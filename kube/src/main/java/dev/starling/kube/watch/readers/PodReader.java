@@ -13,7 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads the node, the host IPs and the phase of the speakers' Pods. */
+/**
+ * Reads the node, the host IPs and the phase of the speakers' Pods.
+ *
+ * <p>These Pods tell a speaker which peers to expect, and at which addresses. A Pod stays bound to
+ * a dead node, so that node still counts for the quorum. Nothing else is kept, so a container's
+ * restart changes no snapshot; {@code ObjectReadersTest.ofAPodOnlyItsPlaceIsKept} shows that.
+ */
 public final class PodReader implements ObjectReader<SpeakerPod> {
   private static final Binder<Pod> BINDER = MetadataReader.bare().binder(Pod.class);
 

@@ -21,7 +21,14 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Reads MetalLB's IPAddressPools (metallb.io/v1beta1). */
+/**
+ * Reads MetalLB's IPAddressPools (metallb.io/v1beta1). A speaker announces a Service's IP only if a
+ * pool has it, and the pool's name and labels select the advertisements. For one thread.
+ *
+ * <p>Announcing needs only the addresses. But the speakers also refuse an invalid edit of a pool,
+ * and then go on assigning IPs from its last accepted version, which the API server no longer has.
+ * For that, {@link #withDefinition} keeps the whole spec. {@code RefusedEditsTest} shows it in use.
+ */
 public final class PoolReader implements ObjectReader<AddressPool> {
   private static final JsonFactory FACTORY = JsonStream.factory();
 

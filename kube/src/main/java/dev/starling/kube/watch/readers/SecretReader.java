@@ -14,7 +14,14 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads one entry of a Secret. */
+/**
+ * Reads one entry of a Secret: the cluster key, with which the speakers authenticate their
+ * messages.
+ *
+ * <p>The other entries are skipped, and never become strings on the heap. An entry that is missing
+ * or malformed gives a reason that quotes none of its content, so the caller can log it. {@code
+ * ObjectReadersTest} shows both results.
+ */
 public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
   private final String key;
   private final Binder<Secret> binder;

@@ -14,8 +14,12 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Reads a {@code LabelSelector}. A part of the wrong JSON type becomes an invalid requirement,
- * because dropping it would widen the selector.
+ * Reads a {@code LabelSelector} of an advertisement or a pool.
+ *
+ * <p>Elsewhere, a field of the wrong JSON type reads as missing. A selector that lost a part would
+ * select more than its author wrote: without {@code rack: 7}, whose value is no string, it would
+ * match every node. So such a part becomes an invalid requirement, for which the model refuses the
+ * whole selector. {@code ObjectReadersTest} shows that.
  */
 public final class SelectorReader {
   private static final Requirement UNREADABLE = new Requirement("", "", List.of());

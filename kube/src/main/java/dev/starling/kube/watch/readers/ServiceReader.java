@@ -19,7 +19,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads Services. Those of another type than {@code LoadBalancer} are not kept. */
+/**
+ * Reads Services for announcing: their IPs, and the fields that decide which nodes may announce
+ * them. Without it, a speaker would know no IP of the cluster.
+ *
+ * <p>The watch delivers every Service, and most are not of type {@code LoadBalancer}. Of those,
+ * only the name and the version are returned. They then take no room in the cache, and a Service
+ * that changes its type leaves it. {@code ServiceReaderTest} shows what is kept. For one thread.
+ */
 public final class ServiceReader implements ObjectReader<KubeService> {
   private static final int PORT_DIGITS = 5;
   private static final int PORT_MAX = 65_535;

@@ -22,9 +22,17 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /**
- * Reads EndpointSlices. By default it keeps one servable endpoint for each node, so that Pod churn
- * on the same nodes changes nothing. It drops slices without a Service, and treats an overlong node
- * name as missing.
+ * Reads EndpointSlices, which say whether a Service has a Pod that can serve, and on which nodes.
+ * With {@code externalTrafficPolicy: Local}, only those nodes may announce its IP, because any
+ * other would drop the traffic.
+ *
+ * <p>A slice has up to 1,000 Pods, and changes with each of them. This reader keeps one endpoint
+ * for each node, and all slices share those instances. If a Pod on n1 replaces another on n1, the
+ * endpoints stay equal, and a large cluster's slices fit into the heap. Only {@link #counting} also
+ * keeps the Pods' addresses, in a packed form.
+ *
+ * <p>A slice without a Service is dropped, and an overlong node name reads as missing. {@code
+ * ObjectReadersTest} shows what is kept. For one thread.
  */
 public final class SliceReader implements ObjectReader<KubeEndpoints> {
   public static final String SERVICE_LABEL = "kubernetes.io/service-name";

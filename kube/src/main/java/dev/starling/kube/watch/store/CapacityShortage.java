@@ -4,8 +4,17 @@ import dev.starling.kube.model.ObjectName;
 import java.util.BitSet;
 
 /**
- * Tracks the objects that a store had no capacity for, and whether a new list could recover them; a
- * watch does not send them again. Not thread-safe.
+ * Tracks the objects that a store had no capacity for, and whether a new list could recover them.
+ * Not thread-safe.
+ *
+ * <p>A watch sends an object again only when it changes. Suppose that a full store drops the
+ * EndpointSlice of a {@code ClusterIP} Service, and later that Service becomes a load balancer. It
+ * would seem to have no endpoints, and its IP would stay silent. So this class remembers the
+ * <em>user</em> of each dropped object, here the Service, and asks for a list when that appears. It
+ * also asks for one when memory is freed after an object in use was dropped.
+ *
+ * <p>The names themselves could fill the heap, so only one bit of each is kept. {@code
+ * ObjectStoreTest} shows when a list is wanted.
  */
 final class CapacityShortage {
   /** A 32 KB filter. With 10,000 entries, 1 in 25 new users causes a needless relist. */

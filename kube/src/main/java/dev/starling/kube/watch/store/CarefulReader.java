@@ -12,8 +12,13 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Wraps a reader, and skips any object on which it throws an unchecked exception. Otherwise one
- * object that triggers a bug would break the watches of all speakers at once.
+ * Wraps a reader, and skips any object on which it throws an unchecked exception.
+ *
+ * <p>Suppose that one unusual Service triggers a bug in its reader. The list would fail at that
+ * Service on every attempt, and on every node, so no speaker would learn of any change. Instead,
+ * the parser moves to the end of that object, and only it is lost. A fault of the stream still
+ * fails the list, because a truncated list would look like deletions. {@code CarefulReaderTest}
+ * shows both.
  */
 public final class CarefulReader<T> implements ObjectReader<T> {
   private static final Logger LOG = LoggerFactory.getLogger(CarefulReader.class);

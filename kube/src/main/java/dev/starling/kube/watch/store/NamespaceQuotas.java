@@ -17,9 +17,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects by name, in a capacity that namespaces share by max-min fairness. When it is full, the
- * largest namespace loses objects to a smaller one, so a tenant that fills it loses only its own.
- * Unused objects have no share and are evicted first. Not thread-safe.
+ * Objects by name, in a capacity that namespaces share by max-min fairness. Not thread-safe.
+ *
+ * <p>Suppose that a tenant creates Services until the capacity is full. If the first to come were
+ * served first, no other namespace could get a new IP announced, on any node. Instead, the largest
+ * namespace loses objects to a smaller one, so the tenant loses only its own. {@code
+ * ObjectStoreTest.aNamespaceThatFillsTheRoomCrowdsOutItsOwn} shows that.
+ *
+ * <p>An unused object, such as the EndpointSlice of a Service that is no load balancer, has no
+ * share. It displaces nothing, and is evicted first.
  */
 public final class NamespaceQuotas<V> {
   /** Exceeds the limit on service IPs, and suffices for the EndpointSlices of a large cluster. */

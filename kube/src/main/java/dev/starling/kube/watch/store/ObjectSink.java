@@ -8,7 +8,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the results of a list and watch. One thread calls it. */
+/**
+ * Receives the results of a list and watch of one kind. One thread calls it.
+ *
+ * <p>The watch itself keeps no object, and knows only the protocol. So the sink decides what fits
+ * into memory while a list is still being read, whether a complete list is plausible, and whether
+ * another is needed. {@link ObjectStore} uses all of that; a sink for a few objects needs none of
+ * the default methods.
+ */
 public interface ObjectSink<T> {
   /** The result of {@link #doubt} for a list older than the last known resource version. */
   String OLDER = "the API server is back at an older state, as after a restore of etcd";

@@ -20,9 +20,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last known objects of one kind. It ignores versions older than its own, such as a repeated
- * event or an object that reappears after its deletion. Every call holds the lock that all stores
+ * The last known objects of one kind, within a limit of memory. A list and its watch fill it, and
+ * each snapshot for planning is copied from the stores. Every call holds the lock that all stores
  * of a snapshot share.
+ *
+ * <p>Every speaker stores the same objects, so a mistake here strikes all nodes at once. The store
+ * guards against three:
+ *
+ * <ul>
+ *   <li>Too many objects would exhaust every speaker's heap. Those that do not fit are left out and
+ *       counted, by the rules of {@link NamespaceQuotas}.
+ *   <li>A repeated event could bring back an old state, or a deleted Service with its IP. So
+ *       versions older than the store's own are ignored.
+ *   <li>A proxy may answer a list from a stale or empty cache, which would release IPs. {@link
+ *       #doubt} makes the watch hold such a list back for a while.
+ * </ul>
+ *
+ * <p>A change of a field that is not kept signals nothing, and so causes no new plan. {@code
+ * ObjectStoreTest} shows each rule.
  */
 public final class ObjectStore<T> implements ObjectSink<T> {
   /** New objects must leave 1/RESERVE of the capacity free, so that cached objects can grow. */
@@ -386,6 +401,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     }
   }
 
+  /** A cached object that has not grown always fits, so a full store keeps what it announces. */
   private long limit(ApiObject<T> object, @Nullable Held<T> old) {
     if (old == null) {
       return bytesMax - bytesMax / RESERVE;

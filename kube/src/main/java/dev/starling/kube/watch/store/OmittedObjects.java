@@ -8,7 +8,14 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the objects of one kind that are omitted, and logs each once, up to a limit. */
+/**
+ * Counts the objects of one kind that a store leaves out, and logs each once, up to a limit.
+ *
+ * <p>A Service that is left out is not announced. Without these counts and warnings, an operator
+ * would find a silent IP and no cause. The limits keep a tenant with thousands of such objects from
+ * flooding the log. {@code ObjectStoreTest.whatIsLeftOutCountsUntilItFitsOrIsGone} shows the
+ * counting.
+ */
 final class OmittedObjects {
   private static final Logger LOG = LoggerFactory.getLogger(OmittedObjects.class);
   private static final int TOLD_MAX = 20;

@@ -3,8 +3,12 @@ package dev.starling.kube.watch.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits work to about a tenth of the time. Each piece of work incurs a debt of rest, which idle
- * time pays off. A debt within the allowance delays nothing.
+ * Limits the handing on of snapshots, and so planning, to about a tenth of the time.
+ *
+ * <p>In a large cluster, some object changes all the time, and each change causes a plan of all
+ * IPs. Without rests, planning would take a whole core on every node. So each piece of work incurs
+ * a debt of rest, which idle time pays off. A debt within the allowance delays nothing, so that a
+ * short burst of changes after a quiet time is planned at once. {@code RestBudgetTest} shows both.
  */
 public final class RestBudget {
   private static final int REST_PER_WORK = 10;

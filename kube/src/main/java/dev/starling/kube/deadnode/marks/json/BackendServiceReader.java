@@ -13,7 +13,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads whether a backend Service's Pods may be marked. A headless Service must opt in. */
+/**
+ * Reads whether a Service's Pods may be marked as not ready when their node dies.
+ *
+ * <p>A mark takes a Pod out of all its Services, so the owner of a Service can opt out with an
+ * annotation. A headless Service must opt in: its Pods often find their peers by DNS, and a mark
+ * would remove a name. Without this reader, marking for all namespaces could not respect either.
+ */
 public final class BackendServiceReader
     implements ObjectReader<Map.Entry<ObjectName, Slice.Choice>> {
   private static final Binder<Service> BINDER =

@@ -14,7 +14,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads an EndpointSlice with the Pods of some nodes. Other endpoints are kept once per node. */
+/**
+ * Reads an EndpointSlice to find the Pods of dead nodes, which the speakers then mark as not ready.
+ *
+ * <p>When n2 has died, its endpoints are kept with their Pods. The other endpoints are kept once
+ * for each node and state, which suffices to tell whether the Service has a ready Pod elsewhere.
+ *
+ * <p>A tenant may write slices of its own, and could name any Pod as running on n2. So a Pod counts
+ * only in a slice of Kubernetes' own controller, in the slice's namespace, and with a name that is
+ * safe in a request's path.
+ */
 public final class PodSliceReader implements ObjectReader<Slice> {
   private static final String SERVICE = "kubernetes.io/service-name";
   private static final String MANAGER = "endpointslice.kubernetes.io/managed-by";

@@ -24,8 +24,12 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The objects for BGP as the bytes of a file. The header is that of {@link SnapshotCodec} with the
- * word {@code starling-bgp}. The JSON after it has a list of objects under the key of each watch.
+ * The format of the BGP cache file, from which a speaker opens its sessions while the API server is
+ * away. The Lease of accepted objects has the BGP objects in the same form.
+ *
+ * <p>The header is that of {@link SnapshotCodec} with the word {@code starling-bgp}, so a damaged
+ * file is refused as a whole. The JSON after it has a list of objects under the key of each watch.
+ * An empty list says that the kind has no objects, and a missing one that the kind is unknown.
  */
 public final class BgpCodec {
   private static final String WORD = "starling-bgp";

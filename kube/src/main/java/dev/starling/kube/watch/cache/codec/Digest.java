@@ -6,7 +6,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Takes the SHA-256 and the length of what is written to it, up to a limit. */
+/**
+ * Takes the SHA-256 and the length of what is written to it, up to a limit.
+ *
+ * <p>A cache file's header has both, and comes before the body. The body may not fit on the heap,
+ * so {@link SnapshotCodec} streams it through this class first. The limit ends that pass early for
+ * a file that is too large.
+ */
 final class Digest extends OutputStream {
   private final MessageDigest sha;
   private final long lengthMax;

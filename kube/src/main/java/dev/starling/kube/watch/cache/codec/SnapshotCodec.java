@@ -15,9 +15,15 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The format of the cache file. A header line has {@code starling-kube}, the format version, and
- * the SHA-256 and length of the body. The body is JSON in the form of the API's objects. Both
- * directions stream, because the whole file may not fit on the heap.
+ * The format of the cache file, from which a speaker starts while the API server is away.
+ *
+ * <p>A header line has {@code starling-kube}, the format version, and the SHA-256 and length of the
+ * body. A damaged file that still parsed could lack a Service or a peer, or have a wrong IP. So the
+ * whole body is checked before any of it is used; {@code SnapshotCodecTest} tries every truncation
+ * and flipped bit.
+ *
+ * <p>The body is JSON in the form of the API's objects, so that the same readers serve both. Both
+ * directions stream, and so take two passes, because the whole file may not fit on the heap.
  */
 public final class SnapshotCodec {
   private static final String WORD = "starling-kube";

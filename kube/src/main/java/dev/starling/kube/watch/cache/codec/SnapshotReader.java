@@ -26,7 +26,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads the body of a cache file with the same readers as API responses. */
+/**
+ * Reads the body of a cache file with the same readers as API responses, so that a speaker plans
+ * the same from either. It keeps every annotation, because the writer stored only those that
+ * matter. A list that it does not know is skipped, so that a later release can add one.
+ */
 final class SnapshotReader {
   private final SortedMap<ObjectName, KubeService> services = new TreeMap<>();
   private final List<KubeEndpoints> endpoints = new ArrayList<>();

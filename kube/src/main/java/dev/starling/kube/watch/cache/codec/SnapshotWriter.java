@@ -23,7 +23,14 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 
-/** Writes a snapshot as {@link SnapshotReader} reads it: the objects as in the API. */
+/**
+ * Writes a snapshot as the body of the cache file, with the objects in the API's own form, as
+ * {@link SnapshotReader} reads them.
+ *
+ * <p>A field that a reader keeps must be written here too. Otherwise a speaker that starts from the
+ * file would plan differently from its peers. {@code SnapshotCodecTest.aSnapshotComesBackAsItWas}
+ * and {@code InputsFuzzTest} check that.
+ */
 final class SnapshotWriter {
   static final String SERVICES = "services";
   static final String SLICES = "endpointslices";

@@ -13,7 +13,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads the objects of {@link Observed}. */
+/**
+ * Reads the objects of {@link Observed}, for {@code bgp.backend: frr-k8s}.
+ *
+ * <p>With that backend, a speaker cannot ask FRR itself. It writes an {@code FRRConfiguration}, and
+ * learns only from these objects whether the write has arrived, which routes FRR has loaded, and
+ * which sessions are up. Without them, a configuration that frr-k8s rejects would look announced.
+ * {@code FrrK8sTest} shows what follows from each.
+ */
 public final class FrrK8sReaders {
   static final String HOSTNAME = "kubernetes.io/hostname";
 
