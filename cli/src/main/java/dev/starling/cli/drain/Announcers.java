@@ -1,11 +1,8 @@
 package dev.starling.cli.drain;
 
 import dev.starling.cli.client.SpeakerClient;
-import dev.starling.status.balance.BalanceFields;
-import dev.starling.status.balance.BalancedIp;
-import dev.starling.status.balance.ShareTable;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.status.cluster.IpPage;
-import dev.starling.status.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +15,9 @@ import java.util.Objects;
  * @param routedBy the first few of the nodes that announce a route
  * @param problem whether no node announces the IP
  * @param awaitsFailback whether the node of the request would own it but for its failback time
- * @param shared whether that node has a share of the IP
- * @param leftOut the code of the reason why it has none; empty unless it should have one
+ * @param features the part of that node in the IP, as each {@link FeatureDrain} has noted it
  */
-record Announcers(
+public record Announcers(
     String ip,
     String service,
     String owner,
@@ -29,8 +25,7 @@ record Announcers(
     boolean problem,
     boolean awaitsFailback,
     boolean awaitsProbes,
-    boolean shared,
-    String leftOut) {
+    FeatureValues features) {
   private static final int PAGE = IpPage.LIMIT_MAX;
   private static final int MAX_PAGES = 400;
 
@@ -58,8 +53,11 @@ record Announcers(
   }
 
   private static Announcers of(IpPage.Ip ip, String node) {
-    ShareTable.Entry entry = BalanceFields.in(ip);
-    BalancedIp shares = entry == null ? Json.empty(BalancedIp.class) : entry.shares();
+    FeatureValues features = FeatureValues.NONE;
+    for (FeatureDrain feature : FeatureDrain.all()) {
+      Record part = feature.partIn(ip, node);
+      features = part == null ? features : features.with(part);
+    }
     return new Announcers(
         ip.ip(),
         ip.service(),
@@ -68,17 +66,7 @@ record Announcers(
         ip.problem(),
         ip.excluded().contains(new IpPage.Exclusion(node, "FAILBACK")),
         ip.excluded().contains(new IpPage.Exclusion(node, "PROBE_PENDING")),
-        shares.isServedBy(node),
-        shares.leftOut().stream()
-            .filter(it -> it.node().equals(node))
-            .map(BalancedIp.LeftOut::code)
-            .findFirst()
-            .orElse(""));
-  }
-
-  /** Whether the node of the request is about to get its share. */
-  boolean awaitsShare() {
-    return leftOut.equals("DRAINING") || leftOut.equals("NOT_OFFERED");
+        features);
   }
 
   /** Returns the owner, or else the nodes with a route. */

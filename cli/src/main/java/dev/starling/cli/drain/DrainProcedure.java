@@ -226,6 +226,7 @@ public final class DrainProcedure {
     String node = request.node();
     ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
     return new Observation(
+        cluster,
         NodeState.in(cluster, client, node),
         Set.copyOf(Announcers.on(client, node).keySet()),
         Announcers.all(client, node),

@@ -7,11 +7,15 @@ import dev.starling.cli.drain.DrainResult.Move;
 import dev.starling.cli.drain.DrainResult.Outcome;
 import dev.starling.core.cluster.DrainState;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.cluster.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Judges how far a move is, from the cluster before the change and the cluster now. */
@@ -22,7 +26,11 @@ final class DrainProgress {
    * @param held the IPs that the node owns or routes
    */
   record Observation(
-      NodeState node, Set<String> held, Map<String, Announcers> ips, Promotions promotions) {
+      ClusterStatus cluster,
+      NodeState node,
+      Set<String> held,
+      Map<String, Announcers> ips,
+      Promotions promotions) {
     /** Whether the node drains, and has yet to hand an IP over. */
     boolean isHandingOver() {
       return node.isDraining() && node.isHandingOver();
@@ -79,7 +87,9 @@ final class DrainProgress {
           "The drain of " + name + " has failed, because onClaim fails on the successor.";
       return new DrainResult(Outcome.PROMOTION_FAILED, summary, List.of(), List.of(), 0, failures);
     }
-    String obstacle = drainObstacle(now, lost.size());
+    List<FeatureDrain.Progress> features =
+        FeatureDrain.all().stream().map(it -> it.ofDrain(changeTo(now))).toList();
+    String obstacle = drainObstacle(now, lost.size(), features);
     if (!obstacle.isEmpty()) {
       return pending(obstacle, moves, lost);
     }
@@ -100,24 +110,36 @@ final class DrainProgress {
     } else if (others > 0) {
       notes.add("Even before this command, no node announced " + count(others, "IP") + ".");
     }
-    long shares = now.countOf(ip -> !ip.problem() && wasShared(ip));
+    features.forEach(it -> notes.addAll(it.notes()));
+    String more = summaryOf(features);
     String summary =
-        before.node.isDraining() && moves.isEmpty() && shares == 0
+        before.node.isDraining() && moves.isEmpty() && more.isEmpty()
             ? name + " was already drained."
             : name + " is drained: " + count(moves.size(), "IP") + " moved" + losses(lost) + ".";
-    if (shares > 0) {
-      summary += " Its share of " + count(shares, "balanced IP") + " has moved to other nodes.";
-    }
-    return new DrainResult(Outcome.DONE, summary, moves, lost, lost.size(), notes);
+    return new DrainResult(Outcome.DONE, summary + more, moves, lost, lost.size(), notes);
   }
 
   private static String losses(List<Lost> lost) {
     return lost.isEmpty() ? "" : ", " + lost.size() + " lost";
   }
 
-  private boolean wasShared(Announcers ip) {
-    Announcers was = before.ips.get(ip.ip());
-    return was != null && was.shared();
+  private FeatureDrain.Change changeTo(Observation now) {
+    return new FeatureDrain.Change(name, before.ips, now.ips);
+  }
+
+  private static Optional<String> obstacleOf(List<FeatureDrain.Progress> features) {
+    return features.stream()
+        .map(FeatureDrain.Progress::obstacle)
+        .filter(Objects::nonNull)
+        .findFirst();
+  }
+
+  /** Returns the features' sentences, each after a space. */
+  private static String summaryOf(List<FeatureDrain.Progress> features) {
+    return features.stream()
+        .flatMap(it -> it.summary().stream())
+        .map(it -> " " + it)
+        .collect(Collectors.joining());
   }
 
   private boolean wasAnnounced(Announcers ip) {
@@ -125,7 +147,7 @@ final class DrainProgress {
     return was != null && !was.problem();
   }
 
-  private String drainObstacle(Observation now, int lost) {
+  private String drainObstacle(Observation now, int lost, List<FeatureDrain.Progress> features) {
     NodeState node = now.node;
     if (node.isMember() && !node.isDraining()) {
       return name + " has not begun to drain";
@@ -142,9 +164,9 @@ final class DrainProgress {
     if (node.routes() > 0) {
       return name + " still announces " + count(node.routes(), "route");
     }
-    long shares = now.countOf(Announcers::shared);
-    if (shares > 0) {
-      return name + " still has a share of " + count(shares, "balanced IP");
+    Optional<String> ofFeature = obstacleOf(features);
+    if (ofFeature.isPresent()) {
+      return ofFeature.get();
     }
     if (lost > acceptedLosses) {
       return "no node has taken over " + count(lost, "IP");
@@ -187,7 +209,9 @@ final class DrainProgress {
       return new DrainResult(Outcome.STILL_DRAINED, summary, List.of(), List.of(), 0, remedies);
     }
     List<Move> moves = moves(now.held, before.held, now);
-    String obstacle = undrainObstacle(now);
+    List<FeatureDrain.Progress> features =
+        FeatureDrain.all().stream().map(it -> it.ofUndrain(changeTo(now))).toList();
+    String obstacle = undrainObstacle(now, features);
     if (!obstacle.isEmpty()) {
       return pending(obstacle, moves, List.of());
     }
@@ -199,11 +223,8 @@ final class DrainProgress {
               + count(waiting, "IP")
               + " on other nodes until its time has passed, or for good if it is never.");
     }
-    if (now.node.evenSpread() && before.node.isDraining()) {
-      notes.add(
-          "With spread: even, "
-              + name
-              + " takes its share after the failback time, and in 3 s at the earliest. With failback: never it gets only new IPs.");
+    if (before.node.isDraining()) {
+      FeatureDrain.all().forEach(it -> notes.addAll(it.returnOfIps(now.cluster, name)));
     }
     if (now.node.routes() == 0 && now.node.sessionsUp() + now.node.sessionsDown() > 0) {
       notes.add(name + " announces no BGP route yet. 'starling why IP' gives the reason.");
@@ -212,22 +233,11 @@ final class DrainProgress {
         before.node.isDraining() || !moves.isEmpty()
             ? name + " is back in service: " + count(moves.size(), "IP") + " returned."
             : name + " was not drained.";
-    long shares = now.countOf(Announcers::shared);
-    if (shares > 0) {
-      summary += " It has a share of " + count(shares, "balanced IP") + ".";
-    }
-    long missing = now.countOf(ip -> !ip.leftOut().isEmpty());
-    if (missing > 0) {
-      notes.add(
-          name
-              + " gets no flows of "
-              + count(missing, "balanced IP")
-              + ". 'starling why IP' gives the reason.");
-    }
-    return new DrainResult(Outcome.DONE, summary, moves, List.of(), 0, notes);
+    features.forEach(it -> notes.addAll(it.notes()));
+    return new DrainResult(Outcome.DONE, summary + summaryOf(features), moves, List.of(), 0, notes);
   }
 
-  private String undrainObstacle(Observation now) {
+  private String undrainObstacle(Observation now, List<FeatureDrain.Progress> features) {
     NodeState node = now.node;
     if (!node.isMember()) {
       return "the speaker of " + name + " is not a member of the group";
@@ -245,11 +255,8 @@ final class DrainProgress {
     if (now.countOf(Announcers::awaitsProbes) > 0) {
       return name + " has yet to pass its service probes";
     }
-    long joining = now.countOf(Announcers::awaitsShare);
-    if (joining > 0) {
-      return name + " does not yet offer to serve " + count(joining, "balanced IP");
-    }
-    return node.agreesOnOwned() ? "" : "the nodes do not yet agree on the owners";
+    return obstacleOf(features)
+        .orElse(node.agreesOnOwned() ? "" : "the nodes do not yet agree on the owners");
   }
 
   private String remedy(String reason) {

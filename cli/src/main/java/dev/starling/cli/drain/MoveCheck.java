@@ -74,7 +74,7 @@ final class MoveCheck {
 
   /** Returns the obstacles that {@code --force} cannot remove. */
   private Optional<String> unableToServe(ClusterStatus.Node node) {
-    var state = new NodeState(node, /* evenSpread= */ false);
+    var state = new NodeState(node);
     if (!state.isMember()) {
       return Optional.of(host + " is not a member of the group. Start its speaker.");
     }

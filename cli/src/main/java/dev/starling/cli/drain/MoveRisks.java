@@ -38,12 +38,13 @@ final class MoveRisks {
         .filter(it -> it.after() > it.before())
         .forEach(it -> successors.add(it.node()));
     for (ClusterStatus.Node each : cluster.nodes()) {
-      var other = new NodeState(each, false);
+      var other = new NodeState(each);
       boolean routes = node.routes() > 0 && other.routes() > 0;
-      // The packets of a balanced IP enter at its owner or a route, and pass the whole ring.
-      boolean ring = node.hasShare() && other.hasClients();
+      // The packets that a node serves for others enter at an owner or a route, and pass the ring.
+      boolean ring = node.servesForOthers() && other.hasClients();
       // A node that has lost its IPs already does not know which node has got them.
-      boolean heir = node.entry().connections() != null && (each.owned() > 0 || other.hasShare());
+      boolean heir =
+          node.entry().connections() != null && (each.owned() > 0 || other.servesForOthers());
       if (each.member() && (routes || ring || heir || each.connections() != null)) {
         successors.add(each.name());
       }

@@ -4,17 +4,15 @@ import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
-import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.Drain;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.json.Json;
-import dev.starling.status.spread.SpreadStatusFeature;
 import java.util.List;
 import java.util.Objects;
 
 /** One node's entry in {@code /api/cluster}. */
-record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
+record NodeState(ClusterStatus.Node entry) {
   static NodeState read(SpeakerClient client, String node) {
     return in(client.get("/api/cluster", ClusterStatus.class), client, node);
   }
@@ -22,7 +20,7 @@ record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
   static NodeState in(ClusterStatus cluster, SpeakerClient client, String node) {
     return cluster.nodes().stream()
         .filter(each -> each.name().equals(node))
-        .map(each -> new NodeState(each, SpreadStatusFeature.isEven(cluster)))
+        .map(NodeState::new)
         .findFirst()
         .orElseThrow(
             () -> new Failure("the speaker at " + client.address() + " knows no node " + node));
@@ -74,14 +72,14 @@ record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
     return entry.report() == null || report().owned() == entry.owned();
   }
 
-  /** Whether the node gets new flows of a balanced IP, which it need not own. */
-  boolean hasShare() {
-    return Objects.requireNonNullElse(BalanceFields.in(entry), 0) > 0;
+  /** Whether the node serves clients of IPs that it need not own or route. */
+  boolean servesForOthers() {
+    return FeatureDrain.all().stream().anyMatch(it -> it.servesForOthers(entry));
   }
 
   /** Whether clients reach the node, so that a drain has something to move. */
   boolean hasClients() {
-    return entry.owned() > 0 || routes() > 0 || hasShare();
+    return entry.owned() > 0 || routes() > 0 || servesForOthers();
   }
 
   long routes() {

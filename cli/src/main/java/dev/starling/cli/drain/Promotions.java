@@ -37,7 +37,7 @@ record Promotions(ClusterStatus cluster) {
     if (node == null || !hasRoles(service)) {
       return Optional.empty();
     }
-    if (new NodeState(node, /* evenSpread= */ false).lacksReport()) {
+    if (new NodeState(node).lacksReport()) {
       return Optional.of(owner + " does not report its role in " + service);
     }
     // For 0.4 members: they report no roles, so owning the IP has to do.

@@ -5,9 +5,8 @@ import dev.starling.cli.Console;
 import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
+import dev.starling.cli.status.FeatureOutput;
 import dev.starling.cli.status.Table;
-import dev.starling.status.balance.BalanceFields;
-import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.cluster.Forecast;
 import dev.starling.status.cluster.Simulation;
 import java.io.PrintWriter;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -22,7 +22,9 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling simulate}. */
 public final class SimulateCommand implements Command {
-  private static final int ROWS_DEFAULT = 30;
+  /** The rows of each table without {@code --all}. */
+  public static final int ROWS_DEFAULT = 30;
+
   private static final int ROWS_ALL = Simulation.LIMIT_MAX;
 
   private final SpeakerOption speaker;
@@ -123,7 +125,7 @@ public final class SimulateCommand implements Command {
         result.moves(),
         result.moveCount(),
         Forecast.Change::to);
-    shares(result, out);
+    FeatureOutput.all().forEach(it -> it.printForecast(result, out));
     List<Forecast.Owner> changed =
         result.owners().stream().filter(node -> node.before() != node.after()).toList();
     if (!changed.isEmpty()) {
@@ -139,26 +141,6 @@ public final class SimulateCommand implements Command {
     }
   }
 
-  private static void shares(Forecast result, PrintWriter out) {
-    if (BalanceFields.in(result).shares().isEmpty()) {
-      return;
-    }
-    Table table = new Table("BALANCED IP", "SERVICE", "SHARES NOW", "SHARES THEN");
-    for (BalanceFields.ShareChange ip : BalanceFields.in(result).shares()) {
-      for (int i = 0; i < Math.min(ip.before().size(), ip.after().size()); i++) {
-        BalancedIp.Group now = ip.before().get(i);
-        table.row(ip.ip(), now.service(), now.text(), ip.after().get(i).text());
-      }
-    }
-    out.println();
-    table.print(out);
-    int listed = BalanceFields.in(result).shares().size();
-    int more = Objects.requireNonNullElse(BalanceFields.in(result).shareCount(), 0) - listed;
-    if (more > 0) {
-      out.println("and " + more + " more" + (listed <= ROWS_DEFAULT ? "; see --all" : ""));
-    }
-  }
-
   private static String counts(Forecast result) {
     long lost = result.lostCount();
     String text =
@@ -170,10 +152,12 @@ public final class SimulateCommand implements Command {
       text += ", " + result.fewerRoutesCount() + " would have fewer routes";
     }
     text += ", " + result.unchangedCount() + " would stay";
-    Integer shares = BalanceFields.in(result).shareCount();
-    if (shares != null) {
-      text += "; the shares of " + (shares == 1 ? "1 IP" : shares + " IPs") + " would change";
-    }
+    text +=
+        FeatureOutput.all().stream()
+            .map(it -> it.headline(result))
+            .filter(Objects::nonNull)
+            .map(it -> "; " + it)
+            .collect(Collectors.joining());
     long unannounced = result.unannouncedCount();
     return unannounced == 0
         ? text

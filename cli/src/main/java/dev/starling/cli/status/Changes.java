@@ -1,6 +1,5 @@
 package dev.starling.cli.status;
 
-import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.node.NodeStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,15 +66,7 @@ final class Changes {
       String why = it.announced() ? "no session" : "withheld, " + it.reason();
       facts.put("route " + it.ip() + " " + it.service(), it.delivered() ? "announced" : why);
     }
-    for (var it : BalanceFields.in(status)) {
-      it.groups()
-          .forEach(group -> facts.put("shares " + it.ip() + " " + group.service(), group.text()));
-      it.leftOut()
-          .forEach(node -> facts.put("left out " + it.ip() + " " + node.node(), node.code()));
-      if (it.alone() != null) {
-        facts.put("alone " + it.ip(), it.alone().code());
-      }
-    }
+    FeatureOutput.all().forEach(it -> facts.putAll(it.watched(status)));
     for (var it : status.connections().drains()) {
       facts.put("connections " + it.ip() + " " + it.node(), "draining");
     }

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** Stands in for a list of IPs that is too long to read. */
-final class IpSummary {
-  static final int ROWS_MAX = 100;
+public final class IpSummary {
+  public static final int ROWS_MAX = 100;
   private static final int SILENT_MAX = 20;
 
   private IpSummary() {}

@@ -1,8 +1,6 @@
 package dev.starling.cli.status;
 
 import dev.starling.cli.client.RecordWithJson;
-import dev.starling.status.balance.BalanceFields;
-import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.cluster.ServicePrimary;
 import dev.starling.status.node.ConnectionsStatus.Drain;
 import dev.starling.status.node.NodeStatus;
@@ -16,10 +14,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Selects the IPs, shares, routes, drains, checks and commands of a status. An empty name selects
- * all.
+ * Selects the IPs, routes, drains, checks and commands of a status, and the features' rows. An
+ * empty name selects all.
  *
- * @param node the owner of an IP, or a node that shares or drains it; the other rows are those of
+ * @param node the owner of an IP, or a node that serves or drains it; the other rows are those of
  *     the asked speaker
  */
 public record StatusFilter(String service, String node, boolean problems) {
@@ -43,11 +41,14 @@ public record StatusFilter(String service, String node, boolean problems) {
         "ips",
         all.ips(),
         it -> (node.isEmpty() || node.equals(it.owner())) && selects(it.service(), it.isSilent()));
-    keep(
-        kept,
-        "balance",
-        BalanceFields.in(all),
-        it -> concerns(it) && selects(it.services(), it.isReduced()));
+    FeatureOutput.Rows rows =
+        new FeatureOutput.Rows() {
+          @Override
+          public <T> void keep(String name, List<T> records, Predicate<T> wanted) {
+            StatusFilter.keep(kept, name, records, wanted);
+          }
+        };
+    FeatureOutput.all().forEach(it -> it.filter(all, this, rows));
     keep(
         kept,
         "checks",
@@ -83,12 +84,6 @@ public record StatusFilter(String service, String node, boolean problems) {
     return (node.isEmpty() || node.equals(row.primary())) && selects(row.service(), troubled);
   }
 
-  private boolean concerns(BalancedIp ip) {
-    return node.isEmpty()
-        || ip.isServedBy(node)
-        || ip.leftOut().stream().anyMatch(it -> it.node().equals(node));
-  }
-
   private Predicate<Drain> drains(NodeStatus status) {
     Map<String, String> services = new HashMap<>();
     status.ips().forEach(it -> services.put(it.ip(), it.service()));
@@ -114,7 +109,8 @@ public record StatusFilter(String service, String node, boolean problems) {
     }
   }
 
-  private boolean selects(String services, boolean hasProblem) {
+  /** Whether a row of these services passes {@code --service} and {@code --problems}. */
+  public boolean selects(String services, boolean hasProblem) {
     return (!problems || hasProblem) && isOfService(services);
   }
 

@@ -4,23 +4,23 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.membership.DropReason;
 import dev.starling.membership.MembershipStatus;
-import dev.starling.status.balance.BalanceFields;
-import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.cluster.ServicePrimary;
 import dev.starling.status.cluster.Verdict;
 import dev.starling.status.node.ConnectionsStatus;
 import dev.starling.status.node.GroupStatus;
 import dev.starling.status.node.NodeStatus;
-import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A speaker's status for people. */
 public final class StatusTable {
@@ -86,15 +86,14 @@ public final class StatusTable {
       ips(ips, served(status));
     } else {
       section(IpSummary.of(ips));
-      ips(IpSummary.silent(ips), Set.of());
+      ips(IpSummary.silent(ips), Map.of());
       line("ips", ips.size() + " in all; list them with --service, --node or --all");
     }
     if (!primaries.isEmpty()) {
       section(PrimaryTable.of(primaries));
       addToLegend("PRIMARY", PrimaryTable.MEANING);
     }
-    balance(status);
-    serviceRoutes(status);
+    FeatureOutput.all().forEach(it -> it.print(status, new FeatureSheet()));
     drains(status.connections().drains());
     section(PathTable.of(status.connections().paths(), all));
     if (status.bgp() != null) {
@@ -442,23 +441,13 @@ public final class StatusTable {
     return !obstacle.isEmpty() ? obstacle : link.carrier() ? "not captured" : "no carrier";
   }
 
-  private static Set<String> served(NodeStatus status) {
-    return BalanceFields.in(status).stream()
-        .filter(it -> it.isServedBy(status.node()))
-        .map(BalancedIp::ip)
-        .collect(Collectors.toSet());
+  private static Map<String, FeatureOutput.Term> served(NodeStatus status) {
+    Map<String, FeatureOutput.Term> served = new HashMap<>();
+    FeatureOutput.all().forEach(it -> served.putAll(it.served(status)));
+    return served;
   }
 
-  private void balance(NodeStatus status) {
-    var tables = new BalanceTables(BalanceFields.in(status), all);
-    section(tables.shares());
-    tables.reasons(this::line);
-    if (!BalanceFields.in(status).isEmpty()) {
-      addToLegend("SHARES", "of new flows, as this node sees them; 'starling why' has the owner's");
-    }
-  }
-
-  private void ips(List<NodeStatus.Ip> ips, Set<String> served) {
+  private void ips(List<NodeStatus.Ip> ips, Map<String, FeatureOutput.Term> served) {
     boolean managed = ips.stream().anyMatch(StatusTable::isManaged);
     Table table =
         new Table(
@@ -476,7 +465,7 @@ public final class StatusTable {
               ? answering(ip)
               : ip.silence() != null
                   ? ip.silence()
-                  : ip.owned() ? "owned, silent" : notOwned(served.contains(ip.ip()));
+                  : ip.owned() ? "owned, silent" : notOwned(served.get(ip.ip()));
       List<String> reasons =
           ip.excluded().entrySet().stream().map(it -> it.getKey() + ":" + it.getValue()).toList();
       table.row(
@@ -492,16 +481,18 @@ public final class StatusTable {
     section(table);
   }
 
-  private String notOwned(boolean hasShare) {
-    return hasShare
-        ? addToLegend("serving", "another node owns the IP, and this node has a share of its flows")
+  private String notOwned(FeatureOutput.@Nullable Term served) {
+    return served != null
+        ? addToLegend(served.word(), served.meaning())
         : addToLegend("elsewhere", "another node owns the IP; its status shows if it answers");
   }
 
   private String answering(NodeStatus.Ip ip) {
-    if (ip.links().contains(ServicePlan.PROVIDED)) {
-      return addToLegend(
-          "provider", "this node owns the IP, and has had the provider route it here");
+    for (FeatureOutput feature : FeatureOutput.all()) {
+      FeatureOutput.Term term = feature.announcedAs(ip);
+      if (term != null) {
+        return addToLegend(term.word(), term.meaning());
+      }
     }
     return ip.links().contains(ServicePlan.ROUTED)
         ? addToLegend("routed", "this node owns the IP, and announces it to routers only")
@@ -515,12 +506,6 @@ public final class StatusTable {
   private static String address(NodeStatus.Ip ip) {
     List<String> links = Objects.requireNonNullElse(ip.addressOn(), List.of());
     return ip.address() + (links.isEmpty() ? ", not here" : ", on " + String.join(" ", links));
-  }
-
-  private void serviceRoutes(NodeStatus status) {
-    Table table = new Table("KERNEL ROUTE", "SERVICE", "STATE");
-    ServiceRouteFields.in(status).forEach(it -> table.row(it.route(), it.service(), it.state()));
-    section(table);
   }
 
   private void failovers(NodeStatus status) {
@@ -577,5 +562,27 @@ public final class StatusTable {
       return millis / HOUR_MILLIS + " h " + millis % HOUR_MILLIS / MINUTE_MILLIS + " min";
     }
     return millis / DAY_MILLIS + " d " + millis % DAY_MILLIS / HOUR_MILLIS + " h";
+  }
+
+  private final class FeatureSheet implements FeatureOutput.Sheet {
+    @Override
+    public boolean listsAll() {
+      return all;
+    }
+
+    @Override
+    public void section(Table table) {
+      StatusTable.this.section(table);
+    }
+
+    @Override
+    public void line(String name, String value) {
+      StatusTable.this.line(name, value);
+    }
+
+    @Override
+    public void explain(FeatureOutput.Term term) {
+      addToLegend(term.word(), term.meaning());
+    }
   }
 }

@@ -2,7 +2,6 @@ package dev.starling.cli.status;
 
 import dev.starling.membership.ShellWords;
 import dev.starling.settings.config.Nearest;
-import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.node.NodeStatus;
 import java.util.ArrayList;
@@ -49,7 +48,7 @@ public final class UnknownNames {
     status.ips().forEach(it -> rows.add(it.service()));
     status.applications().checks().forEach(it -> rows.add(it.service()));
     status.applications().commands().forEach(it -> rows.add(it.service()));
-    BalanceFields.in(status).forEach(it -> rows.add(it.services()));
+    FeatureOutput.all().forEach(it -> rows.addAll(it.services(status)));
     status.routes().forEach(it -> rows.add(it.service()));
     if (name.isEmpty() || rows.stream().anyMatch(filter::isOfService)) {
       return "";

@@ -1,5 +1,7 @@
-package dev.starling.cli.status;
+package dev.starling.cli.feature.balance;
 
+import dev.starling.cli.status.IpSummary;
+import dev.starling.cli.status.Table;
 import dev.starling.status.balance.BalancedIp;
 import java.util.ArrayList;
 import java.util.Comparator;
