@@ -1,4 +1,4 @@
-package dev.starling.settings.plan;
+package dev.starling.settings.plan.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.plan.FilePlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
