@@ -4,23 +4,19 @@ import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.PoolOptions;
 import dev.starling.settings.config.assign.PoolOptions.ServiceAllocation;
-import dev.starling.settings.config.marks.DeadNodeMode;
-import dev.starling.settings.config.marks.MarkSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What {@code starling check} prints about assigning IPs, the key and dead nodes. */
+/** What {@code starling check} prints about assigning IPs and about the key. */
 final class AssignSummary {
   private AssignSummary() {}
 
   static List<String> lines(SpeakerSettings config) {
     KubernetesSection kubernetes = config.kubernetes();
-
     List<String> lines = new ArrayList<>();
     if (kubernetes != null && kubernetes.assign()) {
-
       lines.add(
           "assign: to Services %s, from the IPAddressPools in namespace %s%s"
               .formatted(
@@ -35,19 +31,6 @@ final class AssignSummary {
     }
     if (kubernetes != null && kubernetes.generateKey()) {
       lines.add("key: generated if the Secret " + kubernetes.secret() + " has none");
-    }
-    if (MarkSettings.of(config).mode() != DeadNodeMode.IGNORE) {
-      String action =
-          MarkSettings.of(config).mode() == DeadNodeMode.MARK
-              ? "marked as not ready"
-              : "only logged";
-      String services = MarkSettings.of(config).allServices() ? "do not opt out" : "opt in";
-      lines.add(
-          "dead nodes: their Pods are "
-              + action
-              + ", for Services that "
-              + services
-              + (MarkSettings.of(config).backends() ? ", including backends" : ""));
     }
     return lines;
   }

@@ -5,6 +5,7 @@ import dev.starling.cli.Console;
 import dev.starling.cli.DefaultFile;
 import dev.starling.cli.Failure;
 import dev.starling.cli.KeyCheck;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.SpeakerSettings;
@@ -135,10 +136,11 @@ public final class CheckCommand implements Command {
     }
     console.out().println(name + ": good: " + summary(config));
     PrimarySummary.onThisHost(config).lines().forEach(console.out()::println);
-    BalanceSummary.lines(config).forEach(console.out()::println);
+    CommandFeatures.collect(it -> it.trafficSummary(config)).forEach(console.out()::println);
     ConnectionSummary.lines(config).forEach(console.out()::println);
-    ServiceRouteSummary.lines(config).forEach(console.out()::println);
+
     AssignSummary.lines(config).forEach(console.out()::println);
+    CommandFeatures.collect(it -> it.summary(config)).forEach(console.out()::println);
     RoutingSummary.lines(config).forEach(console.out()::println);
     return ExitCode.OK;
   }
@@ -150,8 +152,7 @@ public final class CheckCommand implements Command {
     warnings.addAll(CheckWarnings.about(file, config));
     warnings.addAll(AddressWarnings.about(config));
     warnings.addAll(PrimarySummary.onThisHost(config).warnings());
-    warnings.addAll(BalanceSummary.warnings(config));
-    warnings.addAll(ServiceRouteSummary.warnings(config));
+    warnings.addAll(CommandFeatures.collect(it -> it.warnings(config)));
     warnings.addAll(RoutingWarnings.about(config));
     AssignReview.warnings(config).forEach(warning -> warnings.add(warning.toString()));
     SecretFile.namedBy(file, config).stream()

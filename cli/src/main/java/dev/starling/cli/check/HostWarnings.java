@@ -3,14 +3,13 @@ package dev.starling.cli.check;
 import static dev.starling.cli.check.HostWarning.Kind.MISPLACED;
 import static dev.starling.cli.check.HostWarning.Kind.UNUSABLE;
 
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.config.Nearest;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.AssignReview;
-import dev.starling.settings.config.gateway.GatewaySettings;
-import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import dev.starling.settings.host.HostSubnets;
 import dev.starling.settings.host.LinkSubnets;
 import dev.starling.settings.host.SettingsFiles;
@@ -103,11 +102,15 @@ public record HostWarnings(
         config.ownServices().stream().filter(each -> each.announce().l2()).toList();
     List<String> warnings = new ArrayList<>();
     config.ownServices().stream()
-        .flatMap(service -> ServiceRouteSettings.of(service).stream())
-        .flatMap(route -> Stream.ofNullable(route.link()))
+        .flatMap(service -> CommandFeatures.collect(it -> it.namedInterfaces(service)).stream())
         .distinct()
-        .filter(name -> !interfaces.contains(name))
-        .map(name -> "routes: this host has no interface " + name + hint(name, interfaces))
+        .filter(it -> !interfaces.contains(it.name()))
+        .map(
+            it ->
+                it.setting()
+                    + ": this host has no interface "
+                    + it.name()
+                    + hint(it.name(), interfaces))
         .forEach(warnings::add);
     if (addresses.contains(config.bind())) {
       List<String> misplaced =
@@ -159,7 +162,9 @@ public record HostWarnings(
       service.ips().stream()
           .filter(isOutside)
           .filter(
-              ip -> service.interfaces().isEmpty() || !GatewaySettings.of(service).containsKey(ip))
+              ip ->
+                  service.interfaces().isEmpty()
+                      || !CommandFeatures.any(it -> it.routesReplies(service, ip)))
           .filter(
               ip ->
                   usedBy(service, ip, config).stream()

@@ -1,10 +1,12 @@
 package dev.starling.cli.feature;
 
+import dev.starling.cli.check.CheckFeature;
+import dev.starling.cli.doctor.DoctorFeature;
 import dev.starling.cli.drain.FeatureDrain;
 import dev.starling.cli.status.FeatureOutput;
 
 /** What an optional feature adds to the commands. An implementation has no state. */
-public interface CommandFeature {
+public interface CommandFeature extends CheckFeature, DoctorFeature {
 
   /** Returns what the feature adds to {@code status} and {@code simulate}. */
   default FeatureOutput output() {

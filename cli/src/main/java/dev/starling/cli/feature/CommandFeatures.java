@@ -7,6 +7,8 @@ import dev.starling.cli.feature.provider.ProviderInCommands;
 import dev.starling.cli.feature.serviceroute.ServiceRouteInCommands;
 import dev.starling.cli.feature.spread.SpreadInCommands;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The one list of the optional features in the commands. */
 public final class CommandFeatures {
@@ -21,4 +23,14 @@ public final class CommandFeatures {
           new SpreadInCommands());
 
   private CommandFeatures() {}
+
+  /** Returns what all features give for one question, in their order. */
+  public static <T> List<T> collect(Function<CommandFeature, List<T>> question) {
+    return ALL.stream().flatMap(feature -> question.apply(feature).stream()).toList();
+  }
+
+  /** Whether any feature says yes. */
+  public static boolean any(Predicate<CommandFeature> question) {
+    return ALL.stream().anyMatch(question);
+  }
 }

@@ -32,7 +32,6 @@ import dev.starling.speaker.announce.link.Routers;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.apps.probe.ServiceProber;
-import dev.starling.speaker.connections.kernel.FinalDrainTimer;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.feature.FeatureContext;
@@ -77,7 +76,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,7 +124,7 @@ final class RunningSpeaker {
   private final BgpBackend bgp;
   private final BgpMonitor bgpMonitor;
   private final Control control;
-  private final FinalDrainTimer finalDrains = new FinalDrainTimer(this::planChanged);
+
   private final PlanSource plans;
   private final DeadPodWiring deadPods;
   private final Applications applications;
@@ -209,7 +207,11 @@ final class RunningSpeaker {
   /** Joins the group and opens the links, in the background. */
   private void join() {
     beforePlan(inForce);
-    control.restore(((Consumer<Event>) finalDrains::restore).andThen(queue::post));
+    control.restore(
+        event -> {
+          features.forEach(feature -> feature.restore(event));
+          queue.post(event);
+        });
     plans.start();
     applications.postTo(queue::post);
     // Without its port this may be a second speaker, and the host belongs to the first.
@@ -229,7 +231,7 @@ final class RunningSpeaker {
     var targets =
         new PlanTargets(
             membership::expect,
-            finalDrains,
+            SpeakerFeatures.amendPlans(features, this::planChanged),
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     return config.kubernetes() == null
         ? new FilePlanSource(config, targets)

@@ -1,5 +1,6 @@
 package dev.starling.speaker.app;
 
+import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.settings.config.SpeakerSettings;
@@ -17,6 +18,7 @@ import dev.starling.speaker.feature.spread.SpreadInSpeaker;
 import dev.starling.speaker.serve.log.NoteLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,16 @@ public final class SpeakerFeatures {
 
   static boolean coverDirectConnections(SpeakerSettings settings) {
     return ALL.stream().anyMatch(feature -> feature.coversDirectConnections(settings));
+  }
+
+  /** Returns what passes each plan through the features' edges, and then to {@code last}. */
+  static Consumer<Event.PlanChanged> amendPlans(
+      List<FeatureEdge> edges, Consumer<Event.PlanChanged> last) {
+    Consumer<Event.PlanChanged> first = last;
+    for (FeatureEdge edge : edges.reversed()) {
+      first = edge.amendPlans(first);
+    }
+    return first;
   }
 
   /** Returns the numbers that the features' metrics need beyond the status. */

@@ -9,6 +9,7 @@ import dev.starling.speaker.report.node.ProblemSource;
 import dev.starling.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,21 @@ public interface FeatureEdge {
   /** Subscribes to views and suspicions, before the speaker joins its group. */
   default void listenTo(MembershipEvents group) {}
 
+  /**
+   * Lets the feature change each plan on its way from the plan source to the speaker.
+   *
+   * @param next takes the plans, and may be given the same one again later
+   * @return what takes the plans in place of {@code next}
+   */
+  default Consumer<Event.PlanChanged> amendPlans(Consumer<Event.PlanChanged> next) {
+    return next;
+  }
+
   /** Says who executes the feature's effects. The loop has not started yet. */
   default void registerEffects(EffectExecutor executor) {}
+
+  /** Takes each event that the previous speaker has stored, before the first plan. */
+  default void restore(Event event) {}
 
   /**
    * Allows changes to the host, because the speaker has its port and a view. Until then it may be a

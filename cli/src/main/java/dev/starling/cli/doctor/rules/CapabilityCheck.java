@@ -1,13 +1,11 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Needs;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.balance.BalanceSettings;
-import dev.starling.settings.config.gateway.GatewaySettings;
-import dev.starling.settings.config.provider.ProviderSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +40,8 @@ public final class CapabilityCheck {
       boolean unit,
       boolean container) {}
 
-  private enum Capability {
+  /** The capabilities that a speaker may need. */
+  public enum Capability {
     NET_BIND_SERVICE(10),
     NET_ADMIN(12),
     NET_RAW(13),
@@ -151,21 +150,12 @@ public final class CapabilityCheck {
         config.services().stream()
             .filter(service -> service.nodes() == null || service.nodes().contains(config.node()))
             .toList();
-    if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
-      needed.put(Capability.NET_RAW, "ARP and NDP");
-    } else if (services.stream().anyMatch(each -> ProviderSettings.isRouted(each))) {
-      needed.put(Capability.NET_RAW, "probes of the witness and the peers");
-    }
-    if (BalanceSettings.coversLocalServices(config.kubernetes())
-        || services.stream().anyMatch(each -> BalanceSettings.of(each) != null)) {
-      needed.put(Capability.NET_ADMIN, "the setting balance");
-    }
     if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting address");
     }
-    if (services.stream().anyMatch(each -> !GatewaySettings.of(each).isEmpty())
-        || config.pools().stream().anyMatch(each -> !GatewaySettings.of(each).isEmpty())) {
-      needed.putIfAbsent(Capability.NET_ADMIN, "the setting gateway");
+    CommandFeatures.ALL.forEach(feature -> feature.addCapabilities(config, services, needed));
+    if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
+      needed.put(Capability.NET_RAW, "ARP and NDP");
     }
     if (ConnectionCheck.applies(config)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting connections");

@@ -1,12 +1,12 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.host.HostFaults;
-import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.cluster.DrainCheck;
 import dev.starling.status.cluster.Verdict;
 import java.util.ArrayList;
@@ -74,16 +74,9 @@ public final class ConnectionCheck {
       return news.stream().map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy())).toList();
     }
     Finding paths = applies(view) ? ofPaths(check) : Topic.CONNECTIONS.pass(NO_OBSTACLE);
-    Integer shares = BalanceFields.in(view.self());
-    return shares == null ? List.of(paths) : List.of(paths, ofShares(view.node(), shares));
-  }
-
-  /** A node without a share may be drained, or have no weight, so that is no warning. */
-  private static Finding ofShares(String node, int ips) {
-    return ips == 0
-        ? Topic.CONNECTIONS.skipped(node + " has no share of a balanced IP; see 'starling why IP'.")
-        : Topic.CONNECTIONS.pass(
-            node + " has a share of " + ips + (ips == 1 ? " balanced IP." : " balanced IPs."));
+    List<Finding> found = new ArrayList<>(List.of(paths));
+    found.addAll(CommandFeatures.collect(it -> it.connectionFindings(view)));
+    return found;
   }
 
   /** {@link #ofTable} reports a full table. */

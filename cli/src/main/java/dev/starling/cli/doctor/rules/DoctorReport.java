@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** The findings of one run: by check, the worst of each first, and every check at least once. */
 public record DoctorReport(String node, List<Finding> findings) {
   private static final int PER_CHECK_MAX = 20;
-  private static final List<Topic> OPTIONAL =
-      List.of(Topic.CONNECTIONS, Topic.GATEWAY, Topic.CONTAINER);
 
   /**
    * Sorts and limits the findings.
@@ -29,7 +27,7 @@ public record DoctorReport(String node, List<Finding> findings) {
               .distinct()
               .sorted(Comparator.comparing(Finding::level))
               .collect(Collectors.toCollection(ArrayList::new));
-      if (own.isEmpty() && OPTIONAL.contains(topic)) {
+      if (own.isEmpty() && topic.isOptional()) {
         continue;
       }
       if (own.isEmpty()) {

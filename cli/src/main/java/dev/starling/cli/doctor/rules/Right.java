@@ -2,8 +2,6 @@ package dev.starling.cli.doctor.rules;
 
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.marks.DeadNodeMode;
-import dev.starling.settings.config.marks.MarkSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,71 +26,82 @@ public record Right(
   private static final List<String> READ = List.of("list", "watch");
   private static final List<String> PATCH = List.of("patch");
 
-  /** Returns what a speaker with these settings asks of the API server. */
+  /** Returns what a speaker with these settings asks of the API server, apart from its features. */
   public static List<Right> neededBy(
       SpeakerSettings config, KubernetesSection kube, String daemonSet) {
     String home = kube.namespace();
     String metallb = kube.metallbNamespace();
     List<Right> rights = new ArrayList<>();
-    rights.add(new Right(READ, "", "services", "", "", "the service IPs", true));
-    rights.add(new Right(READ, "", "nodes", "", "", "the candidates", true));
-    rights.add(new Right(READ, "discovery.k8s.io", "endpointslices", "", "", "endpoints", true));
-    rights.add(new Right(READ, "", "pods", home, "", "the peers", true));
+    rights.add(essential(READ, "", "services", "", "", "the service IPs"));
+    rights.add(essential(READ, "", "nodes", "", "", "the candidates"));
+    rights.add(essential(READ, "discovery.k8s.io", "endpointslices", "", "", "endpoints"));
+    rights.add(essential(READ, "", "pods", home, "", "the peers"));
     for (String kind : List.of("ipaddresspools", "l2advertisements")) {
-      rights.add(new Right(READ, METALLB, kind, metallb, "", "MetalLB's objects", true));
+      rights.add(essential(READ, METALLB, kind, metallb, "", "MetalLB's objects"));
     }
     if (kube.events()) {
-      rights.add(new Right(List.of("create"), "", "events", "", "", "kubernetes.events", false));
+      rights.add(optional(List.of("create"), "", "events", "", "", "kubernetes.events"));
     }
     if (config.restartGrace().isPositive()) {
-      rights.add(new Right(READ, "apps", "daemonsets", home, daemonSet, "restartGrace", false));
+      rights.add(optional(READ, "apps", "daemonsets", home, daemonSet, "restartGrace"));
     }
     if (kube.status()) {
       rights.addAll(statuses("servicel2statuses", home));
     }
     if (!kube.secret().isEmpty()) {
       List<String> watch = List.of("get", "watch");
-      rights.add(new Right(watch, "", "secrets", home, kube.secret(), "kubernetes.secret", false));
+      rights.add(optional(watch, "", "secrets", home, kube.secret(), "kubernetes.secret"));
       if (kube.autoRotate() != null || config.generatesKey()) {
         String purpose = kube.autoRotate() == null ? "generateKey" : "autoRotate";
-        rights.add(
-            new Right(PATCH, "", "secrets", home, kube.secret(), "kubernetes." + purpose, false));
+        rights.add(optional(PATCH, "", "secrets", home, kube.secret(), "kubernetes." + purpose));
       }
     }
     rights.add(
-        new Right(
+        optional(
             List.of("get", "create", "patch"),
             "coordination.k8s.io",
             "leases",
             home,
             "starling-accepted",
-            "keeping IPs through a restart",
-            false));
+            "keeping IPs through a restart"));
     if (config.bgp().enabled()) {
       for (String kind : List.of("bgppeers", "bgpadvertisements", "bfdprofiles", "communities")) {
-        rights.add(new Right(READ, METALLB, kind, metallb, "", "BGP", true));
+        rights.add(essential(READ, METALLB, kind, metallb, "", "BGP"));
       }
       rights.addAll(kube.status() ? statuses("servicebgpstatuses", home) : List.of());
     }
     String frrK8s = config.frr().frrK8sNamespace();
     rights.addAll(frrK8s == null ? List.of() : frrK8s(frrK8s));
     rights.addAll(config.assigns() ? assignment(home, metallb) : List.of());
-    if (MarkSettings.of(kube).mode() == DeadNodeMode.MARK && MarkSettings.of(kube).allServices()) {
-      rights.add(toMarkPods(""));
-    }
     return rights;
   }
 
-  /** Returns the right that marking needs in a namespace, or with an empty one in all. */
-  public static Right toMarkPods(String namespace) {
-    return new Right(PATCH, "", "pods/status", namespace, "", "kubernetes.deadNodes", false);
+  private static Right essential(
+      List<String> verbs,
+      String group,
+      String resource,
+      String namespace,
+      String name,
+      String purpose) {
+    return new Right(verbs, group, resource, namespace, name, purpose, /* essential= */ true);
+  }
+
+  /** Returns a right without which the IPs are still assigned and announced. */
+  public static Right optional(
+      List<String> verbs,
+      String group,
+      String resource,
+      String namespace,
+      String name,
+      String purpose) {
+    return new Right(verbs, group, resource, namespace, name, purpose, /* essential= */ false);
   }
 
   private static List<Right> statuses(String kind, String home) {
     List<String> verbs = List.of("list", "watch", "create", "patch", "delete");
     return List.of(
-        new Right(verbs, METALLB, kind, home, "", "kubernetes.status", false),
-        new Right(PATCH, METALLB, kind + "/status", home, "", "kubernetes.status", false));
+        optional(verbs, METALLB, kind, home, "", "kubernetes.status"),
+        optional(PATCH, METALLB, kind + "/status", home, "", "kubernetes.status"));
   }
 
   private static List<Right> frrK8s(String namespace) {
@@ -100,20 +109,20 @@ public record Right(
     String why = "bgp.backend";
     List<String> verbs = List.of("list", "watch", "create", "patch", "delete");
     return List.of(
-        new Right(verbs, group, "frrconfigurations", namespace, "", why, true),
-        new Right(READ, group, "bgpsessionstates", namespace, "", why, true),
-        new Right(READ, group, "frrnodestates", "", "", why, true));
+        essential(verbs, group, "frrconfigurations", namespace, "", why),
+        essential(READ, group, "bgpsessionstates", namespace, "", why),
+        essential(READ, group, "frrnodestates", "", "", why));
   }
 
   private static List<Right> assignment(String home, String metallb) {
     String why = "kubernetes.assign";
     List<String> leases = List.of("get", "list", "create", "patch", "delete");
     return List.of(
-        new Right(List.of("get"), "", "services", "", "", why, true),
-        new Right(PATCH, "", "services/status", "", "", why, true),
-        new Right(List.of("get", "list", "watch"), "", "namespaces", "", "", why, true),
-        new Right(leases, "coordination.k8s.io", "leases", home, "", why, true),
-        new Right(PATCH, METALLB, "ipaddresspools/status", metallb, "", why, false));
+        essential(List.of("get"), "", "services", "", "", why),
+        essential(PATCH, "", "services/status", "", "", why),
+        essential(List.of("get", "list", "watch"), "", "namespaces", "", "", why),
+        essential(leases, "coordination.k8s.io", "leases", home, "", why),
+        optional(PATCH, METALLB, "ipaddresspools/status", metallb, "", why));
   }
 
   /** Returns the resource without its subresource. */

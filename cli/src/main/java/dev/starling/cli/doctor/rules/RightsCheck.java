@@ -1,5 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.cli.doctor.DoctorFeature;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.membership.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,11 +11,6 @@ import java.util.Map;
 public final class RightsCheck {
   private static final String REMEDY =
       "Apply the manifests or the chart again with that feature, or grant the right.";
-  private static final String MARK_REMEDY =
-      "Add the namespace to the chart's deadNodes.namespaces, or install the component dead-nodes"
-          + " and bind its role.";
-  private static final String MARK_ALL_REMEDY =
-      "Apply the chart with deadNodes.enabled=true, or the component dead-nodes-all.";
 
   private RightsCheck() {}
 
@@ -29,24 +26,13 @@ public final class RightsCheck {
     List<Finding> found = new ArrayList<>();
     denied.forEach(
         (right, verbs) -> {
-          if (!verbs.isEmpty() && right.equals(Right.toMarkPods(right.namespace()))) {
-            String remedy = right.namespace().isEmpty() ? MARK_ALL_REMEDY : MARK_REMEDY;
-            Finding finding = denial(who, right, verbs, remedy);
-            found.add(
-                user.isEmpty() ? finding : finding.fixedBy(bindMarking(user, daemonSet, right)));
-          } else if (!verbs.isEmpty()) {
-            Finding finding = denial(who, right, verbs, REMEDY);
-            found.add(user.isEmpty() ? finding : finding.fixedBy(grant(user, right, verbs)));
+          if (!verbs.isEmpty()) {
+            DoctorFeature.Grant grant = grantOf(user, daemonSet, right, verbs);
+            Finding finding = denial(who, right, verbs, grant.remedy());
+            found.add(user.isEmpty() ? finding : finding.fixedBy(grant.command()));
           }
         });
     return Topic.API_RIGHTS.orPass(found, who + " has every right that the settings need.");
-  }
-
-  /** Returns the warning that {@code kubernetes.deadNodes} has no effect. */
-  public static Finding noServiceOptsIn() {
-    return Topic.API_RIGHTS.warning(
-        "kubernetes.deadNodes has no effect, because no Service of type LoadBalancer opts in.",
-        "Annotate such a Service with starling.dev/mark-dead-pods=true.");
   }
 
   private static Finding denial(String who, Right right, List<String> verbs, String remedy) {
@@ -63,17 +49,18 @@ public final class RightsCheck {
         : Topic.API_RIGHTS.warning(message, remedy);
   }
 
-  /* A role of its own would lack the admission policy that is installed with this one. */
-  private static String bindMarking(String user, String daemonSet, Right right) {
-    String create =
-        right.namespace().isEmpty()
-            ? "create clusterrolebinding"
-            : "-n " + ShellWords.word(right.namespace()) + " create rolebinding";
-    return "kubectl %1$s %2$s --clusterrole=%2$s --user=%3$s"
-        .formatted(create, daemonSet + "-dead-nodes", ShellWords.word(user));
+  private static DoctorFeature.Grant grantOf(
+      String user, String daemonSet, Right right, List<String> verbs) {
+    for (DoctorFeature feature : CommandFeatures.ALL) {
+      DoctorFeature.Grant grant = feature.grantOf(right, user, daemonSet);
+      if (grant != null) {
+        return grant;
+      }
+    }
+    return new DoctorFeature.Grant(REMEDY, createRole(user, right, verbs));
   }
 
-  private static String grant(String user, Right right, List<String> verbs) {
+  private static String createRole(String user, Right right, List<String> verbs) {
     boolean everywhere = right.namespace().isEmpty();
     String kubectl = everywhere ? "kubectl" : "kubectl -n " + ShellWords.word(right.namespace());
     String kind = everywhere ? "clusterrole" : "role";

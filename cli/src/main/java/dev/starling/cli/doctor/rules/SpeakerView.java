@@ -35,7 +35,7 @@ public record SpeakerView(ClusterStatus cluster, IpPage ips, @Nullable DrainChec
   }
 
   /** Returns the speaker's own entry among the nodes. */
-  ClusterStatus.Node self() {
+  public ClusterStatus.Node self() {
     return cluster.nodes().stream()
         .filter(ClusterStatus.Node::self)
         .findFirst()

@@ -30,6 +30,11 @@ public enum Topic {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  /** Whether the report leaves the check out if it has no finding. */
+  boolean isOptional() {
+    return this == CONNECTIONS || this == GATEWAY || this == CONTAINER;
+  }
+
   /** Returns the finding that this check found nothing wrong. */
   public Finding pass(String message) {
     return new Finding(this, Finding.Level.PASS, message, "", "");

@@ -1,7 +1,7 @@
 package dev.starling.cli.doctor.survey;
 
-import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.cli.check.HostWarning;
+import dev.starling.cli.doctor.DoctorFeature;
 import dev.starling.cli.doctor.rules.AnnouncerCheck;
 import dev.starling.cli.doctor.rules.AnnouncerCheck.Question;
 import dev.starling.cli.doctor.rules.BgpSessionCheck;
@@ -18,6 +18,7 @@ import dev.starling.cli.doctor.rules.ReversePathCheck;
 import dev.starling.cli.doctor.rules.SpeakerView;
 import dev.starling.cli.doctor.rules.Target;
 import dev.starling.cli.doctor.rules.Topic;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.KubernetesSection;
@@ -164,9 +165,16 @@ public final class Examination {
     List<ServiceIp> routers = routers();
     bgp(probe.unreachable(routers));
     announcers(survey.result(), targets, asked, running);
-    var gateways = new ReplyRouteSurvey(config, host, new NetlinkRouting());
-    found.addAll(ReversePathCheck.judge(probe.ingress(targets, routers, gateways::isInFile)));
-    found.addAll(gateways.findings(targets));
+
+    found.addAll(ReversePathCheck.judge(probe.ingress(targets, routers, this::hasNamedRouter)));
+    for (DoctorFeature feature : CommandFeatures.ALL) {
+      found.addAll(feature.examineNetwork(config, host, targets));
+    }
+  }
+
+  private boolean hasNamedRouter(ServiceIp ip) {
+    return config.services().stream()
+        .anyMatch(service -> CommandFeatures.any(it -> it.routesReplies(service, ip)));
   }
 
   private List<ServiceIp> routers() {

@@ -1,22 +1,20 @@
 package dev.starling.cli.doctor.survey;
 
+import dev.starling.cli.doctor.DoctorFeature;
 import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.Right;
 import dev.starling.cli.doctor.rules.RightsCheck;
 import dev.starling.cli.doctor.rules.Topic;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.kube.client.ApiConnection;
-import dev.starling.kube.client.ApiRefusedException;
 import dev.starling.kube.client.ApiReply;
 import dev.starling.kube.client.ApiRequest;
 import dev.starling.kube.client.ApiRequests;
 import dev.starling.kube.client.KubeAccess;
 import dev.starling.kube.client.KubeTimes;
-import dev.starling.kube.deadnode.marks.PodRequests;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Variables;
-import dev.starling.settings.config.marks.DeadNodeMode;
-import dev.starling.settings.config.marks.MarkSettings;
 import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the API server what this account may do. A review stores nothing. */
@@ -92,36 +89,22 @@ final class RightsSurvey {
       for (Right right : Right.neededBy(config, kube, daemonSet)) {
         denied.put(right, probe.deniedVerbs(right));
       }
-      boolean byOptIn =
-          MarkSettings.of(config).mode() != DeadNodeMode.IGNORE
-              && !MarkSettings.of(kube).allServices();
-      Set<String> optedIn = byOptIn ? optedInNamespaces(api, config) : null;
-      if (optedIn != null && MarkSettings.of(config).mode() == DeadNodeMode.MARK) {
-        for (String namespace : optedIn) {
-          Right right = Right.toMarkPods(namespace);
+      List<Finding> noticed = new ArrayList<>();
+      for (DoctorFeature feature : CommandFeatures.ALL) {
+        DoctorFeature.ApiNeeds needs = feature.apiNeeds(config, api);
+        for (Right right : needs.rights()) {
           denied.put(right, probe.deniedVerbs(right));
         }
+        noticed.addAll(needs.findings());
       }
       List<Finding> found = new ArrayList<>(RightsCheck.judge(probe.user(), daemonSet, denied));
-      if (optedIn != null && optedIn.isEmpty()) {
-        found.add(RightsCheck.noServiceOptsIn());
-      }
+      found.addAll(noticed);
       return found;
     } catch (IOException e) {
       return List.of(
           Topic.API_RIGHTS.failure(
               "Cannot ask the API server: " + e.getMessage() + ".",
               "Check the route to the API server, and the token or kubeconfig."));
-    }
-  }
-
-  private static @Nullable Set<String> optedInNamespaces(ApiConnection api, SpeakerSettings config)
-      throws IOException {
-    try {
-      return new PodRequests(api, config.node()).optedInNamespaces();
-    } catch (ApiRefusedException _) {
-      // The right to list Services has a finding of its own.
-      return null;
     }
   }
 

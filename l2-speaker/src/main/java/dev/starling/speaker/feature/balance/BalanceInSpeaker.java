@@ -3,6 +3,8 @@ package dev.starling.speaker.feature.balance;
 import dev.starling.core.Note;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.speaker.connections.kernel.ForwardingExtension;
+import dev.starling.speaker.feature.FeatureContext;
+import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.feature.SpeakerFeature;
 import dev.starling.speaker.serve.log.NoteLine;
 import java.util.ArrayList;
@@ -17,6 +19,11 @@ import org.slf4j.event.Level;
  * nodes.
  */
 public final class BalanceInSpeaker implements SpeakerFeature {
+  @Override
+  public FeatureEdge connect(FeatureContext speaker) {
+    return new FinalDrainTimer();
+  }
+
   @Override
   public ForwardingExtension extendForwarding(ForwardingExtension.Context worker) {
     return new BucketForwarding(worker);

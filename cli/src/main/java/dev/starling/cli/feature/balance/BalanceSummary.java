@@ -1,4 +1,4 @@
-package dev.starling.cli.check;
+package dev.starling.cli.feature.balance;
 
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;

@@ -1,4 +1,4 @@
-package dev.starling.cli.check;
+package dev.starling.cli.feature.serviceroute;
 
 import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;

@@ -1,4 +1,4 @@
-package dev.starling.cli.doctor.survey;
+package dev.starling.cli.feature.gateway;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostRouting;
@@ -7,11 +7,11 @@ import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.HostFacts;
 import dev.starling.cli.doctor.rules.Target;
 import dev.starling.cli.doctor.rules.Topic;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.gateway.GatewaySettings;
-import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import dev.starling.settings.host.ReplyRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.Set;
 /** Finds the IPs whose replies to routed clients leave by another network than their own. */
 record ReplyRouteSurvey(SpeakerSettings config, HostFacts host, HostRouting routing) {
   /** Whether a service of the settings file names a gateway for the IP. */
-  boolean isInFile(ServiceIp ip) {
+  private boolean isInFile(ServiceIp ip) {
     return config.services().stream().anyMatch(it -> GatewaySettings.of(it).containsKey(ip));
   }
 
@@ -60,7 +60,10 @@ record ReplyRouteSurvey(SpeakerSettings config, HostFacts host, HostRouting rout
   /** A service with a card for each IP, or with its own routes, makes this host the router. */
   private boolean isOfRouter(ServiceIp ip) {
     return config.services().stream()
-        .filter(it -> !it.ipInterfaces().isEmpty() || !ServiceRouteSettings.of(it).isEmpty())
+        .filter(
+            it ->
+                !it.ipInterfaces().isEmpty()
+                    || CommandFeatures.any(feature -> feature.makesRouter(it)))
         .anyMatch(it -> it.ips().contains(ip));
   }
 

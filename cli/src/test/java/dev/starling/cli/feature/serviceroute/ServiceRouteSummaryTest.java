@@ -1,4 +1,4 @@
-package dev.starling.cli.check;
+package dev.starling.cli.feature.serviceroute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,11 @@
-package dev.starling.speaker.connections.kernel;
+package dev.starling.speaker.feature.balance;
 
 import dev.starling.core.Event;
 import dev.starling.core.connections.balance.FinalDrains;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.time.Instants;
+import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.feature.FeatureEdge;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,26 +13,27 @@ import org.jspecify.annotations.Nullable;
  * Passes each plan through {@link FinalDrains}, and again when such a drain ends. Its thread starts
  * with the first one.
  */
-public final class FinalDrainTimer implements Consumer<Event.PlanChanged> {
+final class FinalDrainTimer implements FeatureEdge {
   private final FinalDrains drains = new FinalDrains();
   private final Routine routine = new Routine();
-  private final Consumer<Event.PlanChanged> target;
+  private Consumer<Event.PlanChanged> target = _ -> {};
   private Event.@Nullable PlanChanged plan;
   private boolean started;
 
-  public FinalDrainTimer(Consumer<Event.PlanChanged> target) {
-    this.target = target;
+  @Override
+  public synchronized Consumer<Event.PlanChanged> amendPlans(Consumer<Event.PlanChanged> next) {
+    target = next;
+    return this::accept;
   }
 
-  /** Takes the events that the previous speaker has left, before the first plan. */
+  @Override
   public synchronized void restore(Event event) {
     if (event instanceof Event.KernelReported(KernelReport.Recalled(var memory))) {
       drains.recall(memory);
     }
   }
 
-  @Override
-  public synchronized void accept(Event.PlanChanged next) {
+  private synchronized void accept(Event.PlanChanged next) {
     plan = next;
     target.accept(drains.apply(next, System.nanoTime()));
     if (drains.deadlineNanos() != Instants.NEVER) {

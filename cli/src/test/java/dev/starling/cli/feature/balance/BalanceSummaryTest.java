@@ -1,4 +1,4 @@
-package dev.starling.cli.check;
+package dev.starling.cli.feature.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
