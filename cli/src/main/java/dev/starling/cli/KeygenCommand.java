@@ -1,7 +1,7 @@
 package dev.starling.cli;
 
+import dev.starling.membership.KeyText;
 import java.security.SecureRandom;
-import java.util.Base64;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -9,7 +9,6 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling keygen}. */
 final class KeygenCommand implements Command {
-  private static final int KEY_BYTES = 32;
 
   @Override
   public String name() {
@@ -41,8 +40,6 @@ final class KeygenCommand implements Command {
   }
 
   static String newKey() {
-    byte[] key = new byte[KEY_BYTES];
-    new SecureRandom().nextBytes(key);
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(key);
+    return KeyText.generate(new SecureRandom()).text();
   }
 }

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome for one IP. Each known node is in exactly one of the two.
@@ -19,10 +18,5 @@ public record Ranking(
   public Ranking {
     candidates = List.copyOf(candidates);
     excluded = Collections.unmodifiableSortedMap(new TreeMap<>(excluded));
-  }
-
-  /** The first candidate, or null if no node may own the IP. */
-  public @Nullable String owner() {
-    return candidates.isEmpty() ? null : candidates.getFirst();
   }
 }

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class ElectionTest {
   void theFirstOfTheOrderOwnsWhenAllMay() {
     Ranking ranking = Election.rank(ANYWHERE, ORDER, good("node-a", "node-b", "node-c"));
     assertThat(ranking.candidates()).containsExactly("node-b", "node-a", "node-c");
-    assertThat(ranking.owner()).isEqualTo("node-b");
+    assertThat(first(ranking)).isEqualTo("node-b");
     assertThat(ranking.excluded()).isEmpty();
   }
 
@@ -60,7 +61,7 @@ class ElectionTest {
         new NodeFacts("e", true, true, false, set("eth1", "eth2"), Collections.emptySortedSet()));
     put(facts, new NodeFacts("f", true, false, true, set(), Collections.emptySortedSet()));
     Ranking ranking = Election.rank(demand, Rendezvous.order(IP, facts.keySet()), facts);
-    assertThat(ranking.owner()).isEqualTo("e");
+    assertThat(first(ranking)).isEqualTo("e");
     assertThat(ranking.excluded())
         .isEqualTo(
             Map.of(
@@ -76,7 +77,7 @@ class ElectionTest {
     Demand nowhere =
         new Demand(IP, Eligibility.alike(set(), set("eth0")), Collections.emptySortedSet());
     Ranking ranking = Election.rank(nowhere, ORDER, good("node-a", "node-b", "node-c"));
-    assertThat(ranking.owner()).isNull();
+    assertThat(first(ranking)).isNull();
     assertThat(ranking.excluded().values()).containsOnly(NODE_NOT_LISTED);
   }
 
@@ -142,7 +143,7 @@ class ElectionTest {
     assertThat(ranking.candidates())
         .as("seed %d", seed)
         .isEqualTo(order.stream().filter(node -> !ranking.excluded().containsKey(node)).toList());
-    assertThat(Election.owner(demand, order, facts)).as("seed %d", seed).isEqualTo(ranking.owner());
+    assertThat(Election.owner(demand, order, facts)).as("seed %d", seed).isEqualTo(first(ranking));
   }
 
   @RepeatedTest(200)
@@ -161,7 +162,7 @@ class ElectionTest {
       Ranking is = Election.rank(demand, order, after);
       String heir =
           was.candidates().stream().filter(node -> !node.equals(dead)).findFirst().orElse(null);
-      assertThat(is.owner()).as("seed %d, %s", seed, demand.ip()).isEqualTo(heir);
+      assertThat(first(is)).as("seed %d, %s", seed, demand.ip()).isEqualTo(heir);
       assertThat(is.candidates())
           .as("seed %d: as if it had never been known", seed)
           .isEqualTo(
@@ -221,5 +222,9 @@ class ElectionTest {
 
   private static SortedSet<String> set(String... names) {
     return new TreeSet<>(List.of(names));
+  }
+
+  private static @Nullable String first(Ranking ranking) {
+    return ranking.candidates().stream().findFirst().orElse(null);
   }
 }

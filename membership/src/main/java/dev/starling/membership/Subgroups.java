@@ -27,14 +27,12 @@ public final class Subgroups {
     }
   }
 
-  /** Returns the subgroups, newest view first, without empty ones. */
-  public static List<List<MemberId>> of(List<Merged> views) {
-    return of(views, _ -> true);
-  }
-
   /**
-   * The same for a merge that leaves members out. An outdated view does not count those: its
-   * speaker has missed their eviction too, and its side would seem larger than the one that serves.
+   * Returns the subgroups, newest view first, without empty ones.
+   *
+   * <p>A merge may leave members out, for which {@code merges} is false. An outdated view does not
+   * count those: its speaker has missed their eviction too, and its side would seem larger than the
+   * one that serves.
    */
   public static List<List<MemberId>> of(List<Merged> views, Predicate<MemberId> merges) {
     List<Merged> newestFirst = new ArrayList<>(views);

@@ -13,7 +13,9 @@ class SubgroupsTest {
 
   @Test
   void sidesOfASplitStayAsTheyAre() {
-    assertThat(Subgroups.of(List.of(new Merged(4, List.of(A, B)), new Merged(4, List.of(C)))))
+    assertThat(
+            Subgroups.of(
+                List.of(new Merged(4, List.of(A, B)), new Merged(4, List.of(C))), _ -> true))
         .containsExactly(List.of(A, B), List.of(C));
   }
 
@@ -21,7 +23,7 @@ class SubgroupsTest {
   void oneThatWasGivenUpAndDidNotNoticeIsAlone() {
     // A frozen owner wakes in its old view of all and would otherwise be of the largest group.
     List<Merged> views = List.of(new Merged(4, List.of(A, B, C)), new Merged(5, List.of(B, C)));
-    assertThat(Subgroups.of(views)).containsExactly(List.of(B, C), List.of(A));
+    assertThat(Subgroups.of(views, _ -> true)).containsExactly(List.of(B, C), List.of(A));
   }
 
   @Test
@@ -39,6 +41,6 @@ class SubgroupsTest {
   @Test
   void aViewOfWhichNobodyIsLeftIsNoGroup() {
     List<Merged> views = List.of(new Merged(4, List.of(A, B)), new Merged(5, List.of(B, A)));
-    assertThat(Subgroups.of(views)).containsExactly(List.of(B, A));
+    assertThat(Subgroups.of(views, _ -> true)).containsExactly(List.of(B, A));
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
+import dev.starling.core.Neighbors;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.ownership.placement.PlacementRules;
@@ -114,7 +115,7 @@ final class RoutedCluster {
   }
 
   private BgpPlan plan(SimNode node) {
-    Neighbor router = Neighbor.plain("router", ServiceNetwork.ROUTER, 65000, 65001);
+    Neighbor router = Neighbors.plain("router", ServiceNetwork.ROUTER, 65000, 65001);
     var peer = new PeerCandidate(router, 65001, null, "settings", new TreeMap<>());
     Peering peering =
         new PeerMerge(node.name, cluster.network.bindOf(node.index))

@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Neighbors;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -206,7 +207,7 @@ class StalePlanSimTest {
     }
 
     private BgpPlan routes(SimNode node) {
-      Neighbor router = Neighbor.plain("router", ServiceNetwork.ROUTER, 65000, 65001);
+      Neighbor router = Neighbors.plain("router", ServiceNetwork.ROUTER, 65000, 65001);
       var candidate = new PeerCandidate(router, 65001, null, "settings", new TreeMap<>());
       Peering peering =
           new PeerMerge(node.name, cluster.network.bindOf(node.index))

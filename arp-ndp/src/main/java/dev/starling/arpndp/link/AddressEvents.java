@@ -46,11 +46,6 @@ public final class AddressEvents implements AutoCloseable {
   private final @Nullable NetlinkSocket socket;
   private boolean closed;
 
-  /** Subscribes in the network namespace of this thread. If that fails, no change is reported. */
-  AddressEvents() {
-    this(subscribe(RTMGRP_IPV4_AND_IPV6_IFADDR));
-  }
-
   /** Without a socket, no change is reported. */
   AddressEvents(@Nullable NetlinkSocket socket) {
     this.socket = socket;

@@ -41,12 +41,11 @@ public final class Announcements {
     }
   }
 
-  /** Returns one round of announcements in sending order: two frames for IPv4, one for IPv6. */
-  public static List<byte[]> frames(InetAddress ip, MacAddress mac) {
-    return frames(ip, mac, /* router= */ false);
-  }
-
-  /** Returns one round; {@code router} sets the Router flag, for a link that forwards IPv6. */
+  /**
+   * Returns one round of announcements in sending order: two frames for IPv4, one for IPv6.
+   *
+   * @param router sets the Router flag, for a link that forwards IPv6
+   */
   public static List<byte[]> frames(InetAddress ip, MacAddress mac, boolean router) {
     return switch (ip) {
       case Inet4Address v4 ->

@@ -149,11 +149,6 @@ public final class AnswerTable {
     return mac;
   }
 
-  /** Whether this table answers for {@code ip}. */
-  public boolean owns(InetAddress ip) {
-    return isOwned(index.find(ip));
-  }
-
   /** Whether {@code ip} is a service IP or a witness. */
   boolean names(InetAddress ip) {
     return index.find(ip) != AddressIndex.ABSENT;

@@ -9,8 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Counters {
   private final Map<FrameDropReason, AtomicLong> drops = new EnumMap<>(FrameDropReason.class);
   private final Map<AnswerKind, AtomicLong> answers = new EnumMap<>(AnswerKind.class);
-  private final AtomicLong told = new AtomicLong();
-  private final AtomicLong suppressed = new AtomicLong();
 
   Counters() {
     for (FrameDropReason reason : FrameDropReason.values()) {
@@ -31,26 +29,12 @@ public final class Counters {
     return of(answers, kind).getOpaque();
   }
 
-  /** Claims and witness replies that were reported to the {@link Radar}. */
-  public long radarTold() {
-    return told.getOpaque();
-  }
-
-  /** Reports to the {@link Radar} that were suppressed as duplicates or by the rate limit. */
-  public long radarSuppressed() {
-    return suppressed.getOpaque();
-  }
-
   void countDrop(FrameDropReason reason) {
     increment(of(drops, reason));
   }
 
   void countAnswer(AnswerKind kind) {
     increment(of(answers, kind));
-  }
-
-  void countRadar(boolean wasTold) {
-    increment(wasTold ? told : suppressed);
   }
 
   /** With one writer, this is cheaper than an atomic increment. */

@@ -17,7 +17,6 @@ final class RadarGate {
   private static final int ANSWERS_AT_ONCE = 500 * Radar.CLAIMANTS_MAX;
 
   private final Radar radar;
-  private final Counters counters;
   private final TokenBucket owned = bound(Radar.TOLD_PER_SECOND);
   private final TokenBucket others = bound(Radar.TOLD_PER_SECOND);
   private final TokenBucket answers = bound(ANSWERS_AT_ONCE);
@@ -27,9 +26,8 @@ final class RadarGate {
   /** Separate from the claims, because a witness may be a service IP of another speaker. */
   private final QuietTimes witnesses = new QuietTimes(WITNESSES);
 
-  RadarGate(Radar radar, Counters counters) {
+  RadarGate(Radar radar) {
     this.radar = radar;
-    this.counters = counters;
   }
 
   private static TokenBucket bound(int atOnce) {
@@ -58,7 +56,6 @@ final class RadarGate {
     if (told) {
       quiet.begin(about, claimant, nowNanos);
     }
-    counters.countRadar(told);
     return told;
   }
 }

@@ -65,7 +65,7 @@ public final class Responder {
     this.clock = clock;
     this.leaseUntilNanos = leaseUntilNanos;
     this.limit = limit;
-    this.radar = new RadarGate(radar, counters);
+    this.radar = new RadarGate(radar);
     replies = new LinkProbeReplies(radar, clock);
   }
 
@@ -151,10 +151,6 @@ public final class Responder {
       }
     }
     return mac == table.macValue();
-  }
-
-  public AnswerTable published() {
-    return published;
   }
 
   public Counters counters() {

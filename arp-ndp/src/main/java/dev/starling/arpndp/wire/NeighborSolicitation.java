@@ -22,7 +22,7 @@ public record NeighborSolicitation(
   /** ICMPv6 type. */
   public static final int TYPE = 135;
 
-  /** Refuses what {@link #parse} would refuse. */
+  /** Refuses what {@link #faultOf} would refuse. */
   public NeighborSolicitation {
     options = List.copyOf(options);
     Icmpv6.requireValid(options);
@@ -55,22 +55,6 @@ public record NeighborSolicitation(
     }
     long mac = Icmpv6.linkLayerOption(frame, ip, NdpOption.SOURCE_LINK_LAYER);
     return mac == Icmpv6.ABSENT ? null : Malformed.PROBE_WITH_LINK_LAYER_ADDRESS;
-  }
-
-  /** The solicitation in the first {@code length} bytes of {@code frame}. */
-  public static Parsed<NeighborSolicitation> parse(byte[] frame, int length) {
-    Malformed fault = faultOf(frame, Math.min(length, frame.length));
-    if (fault != null) {
-      return new Parsed.Bad<>(fault);
-    }
-    int ip = Ethernet.payloadOffset(frame);
-    return new Parsed.Ok<>(
-        new NeighborSolicitation(
-            Ethernet.read(frame),
-            IpAddresses.ipv6(frame, ip + Icmpv6.SOURCE),
-            IpAddresses.ipv6(frame, ip + Icmpv6.DESTINATION),
-            IpAddresses.ipv6(frame, ip + Icmpv6.TARGET),
-            Icmpv6.options(frame, ip)));
   }
 
   /** The frame, untagged. */

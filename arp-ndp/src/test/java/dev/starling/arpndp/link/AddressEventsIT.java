@@ -22,7 +22,7 @@ class AddressEventsIT {
     Requirements.namespaces();
     try (NetworkNamespace host = NetworkNamespace.create()) {
       host.ip("link", "set", "lo", "up");
-      try (AddressEvents events = host.call(AddressEvents::new)) {
+      try (AddressEvents events = host.call(AddressEvents::withLinks)) {
         for (String change : List.of("add", "del")) {
           await().during(Duration.ofMillis(150)).until(() -> !events.poll());
           host.ip("address", change, address, "dev", "lo");
@@ -39,7 +39,7 @@ class AddressEventsIT {
     var address = HostNetwork.ManagedAddress.onLoopback(InetAddress.ofLiteral(ip));
     try (NetworkNamespace host = NetworkNamespace.create()) {
       host.ip("link", "set", "lo", "up");
-      try (AddressEvents events = host.call(AddressEvents::new)) {
+      try (AddressEvents events = host.call(AddressEvents::withLinks)) {
         for (int round = 0; round < 2; round++) {
           change(host, kernel -> kernel.add(address, 100));
           await().atMost(Duration.ofSeconds(5)).until(events::poll);

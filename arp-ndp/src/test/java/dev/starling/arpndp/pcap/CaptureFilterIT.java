@@ -47,10 +47,10 @@ class CaptureFilterIT {
     List<InetAddress> addresses = List.of(ReferenceTable.V4, ReferenceTable.V6);
     try (PcapLink near = pair.openNear(CaptureFilter.of(addresses), responder::respond)) {
       for (InetAddress foreign : List.of(ReferenceTable.V4_ASKER, ReferenceTable.V6_ASKER)) {
-        Announcements.frames(foreign, LinkPair.FAR_MAC).forEach(pair::send);
+        Announcements.frames(foreign, LinkPair.FAR_MAC, /* router= */ false).forEach(pair::send);
       }
       for (InetAddress claimed : addresses) {
-        Announcements.frames(claimed, LinkPair.FAR_MAC).forEach(pair::send);
+        Announcements.frames(claimed, LinkPair.FAR_MAC, /* router= */ false).forEach(pair::send);
       }
       pair.send(ReferenceTable.request(f -> {}));
       assertThat(pair.hear()).isNotNull();
@@ -68,7 +68,8 @@ class CaptureFilterIT {
     List<InetAddress> others = List.of(ReferenceTable.V4_NOT_OWNED);
     try (PcapLink near = pair.openNear(CaptureFilter.of(others), responder::respond)) {
       pair.send(ReferenceTable.request(f -> {}));
-      Announcements.frames(ReferenceTable.V4_NOT_OWNED, LinkPair.FAR_MAC).forEach(pair::send);
+      Announcements.frames(ReferenceTable.V4_NOT_OWNED, LinkPair.FAR_MAC, /* router= */ false)
+          .forEach(pair::send);
       await().atMost(PATIENCE).until(() -> near.stats().received() == 2);
 
       near.replaceFilter(CaptureFilter.of(List.of(ReferenceTable.V4)));

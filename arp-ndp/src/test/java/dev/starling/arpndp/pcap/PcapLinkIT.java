@@ -107,7 +107,8 @@ class PcapLinkIT {
   @Test
   void sendsWhatTheFarEndHears() throws InterruptedException {
     try (PcapLink near = pair.openNear(CaptureFilter.ALL, responder::respond)) {
-      for (byte[] frame : Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN)) {
+      for (byte[] frame :
+          Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN, /* router= */ false)) {
         assertThat(near.send(frame, frame.length)).isEqualTo(SendResult.SENT);
         assertThat(pair.hear()).isEqualTo(LinkPair.hex(frame, frame.length));
       }
@@ -184,7 +185,9 @@ class PcapLinkIT {
   void livesThroughDownAndUp() {
     try (PcapLink near = pair.openNear(CaptureFilter.ALL, responder::respond)) {
       pair.nearSpace.ip("link", "set", LinkPair.NEAR, "down");
-      byte[] frame = Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN).getFirst();
+      byte[] frame =
+          Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN, /* router= */ false)
+              .getFirst();
       assertThat(near.send(frame, frame.length)).isEqualTo(SendResult.DOWN);
 
       pair.nearSpace.ip("link", "set", LinkPair.NEAR, "up");
@@ -198,7 +201,9 @@ class PcapLinkIT {
   void livesThroughALostCarrier() {
     try (PcapLink near = pair.openNear(CaptureFilter.ALL, responder::respond)) {
       pair.farSpace.ip("link", "set", LinkPair.FAR, "down");
-      byte[] frame = Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN).getFirst();
+      byte[] frame =
+          Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN, /* router= */ false)
+              .getFirst();
       // A veth may refuse the frame; a network card takes it, and it is lost all the same.
       assertThat(near.send(frame, frame.length)).isIn(SendResult.SENT, SendResult.FAILED);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.arpndp.wire.NeighborSolicitation;
 import dev.starling.arpndp.wire.Parsed;
+import dev.starling.arpndp.wire.Solicitations;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,7 +20,7 @@ class AnnouncementsTest {
   void tellIpv4InBothForms() {
     String arp = "0806" + "000108000604";
     String padding = "00".repeat(18);
-    assertThat(hex(Announcements.frames(V4, MAC)))
+    assertThat(hex(Announcements.frames(V4, MAC, /* router= */ false)))
         .containsExactly(
             "ffffffffffff02005e100001"
                 + arp
@@ -38,7 +39,7 @@ class AnnouncementsTest {
   @Test
   void tellIpv6ToAllNodesOverriding() {
     String ip = "20010db8000000000000000000000009";
-    assertThat(hex(Announcements.frames(V6, MAC)))
+    assertThat(hex(Announcements.frames(V6, MAC, /* router= */ false)))
         .containsExactly(
             "33330000000102005e10000186dd"
                 + "6000000000203aff"
@@ -83,7 +84,7 @@ class AnnouncementsTest {
     assertThat(WitnessProbe.frame(router, MAC, List.of(V4, V6))).isEmpty();
     byte[] frame = WitnessProbe.frame(router, MAC, List.of(V4, V6, linkLocal)).orElseThrow();
 
-    assertThat(NeighborSolicitation.parse(frame, frame.length))
+    assertThat(Solicitations.parse(frame, frame.length))
         .isInstanceOfSatisfying(
             Parsed.Ok.class,
             ok -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -22,9 +23,9 @@ class AnswerTableTest {
     InetAddress v4 = InetAddress.ofLiteral("10.0.0.1");
     AnswerTable table = AnswerTable.of(MAC, List.of(v4), List.of()).withOwned(List.of(v4));
 
-    assertThat(table.owns(v4)).isTrue();
-    assertThat(table.owns(IpAddresses.ipv6(0, 0xffff_0a00_0001L))).isFalse();
-    assertThat(table.owns(IpAddresses.ipv6(0, 0x0a00_0001L))).isFalse();
+    assertThat(owns(table, v4)).isTrue();
+    assertThat(owns(table, IpAddresses.ipv6(0, 0xffff_0a00_0001L))).isFalse();
+    assertThat(owns(table, IpAddresses.ipv6(0, 0x0a00_0001L))).isFalse();
   }
 
   @Test
@@ -45,9 +46,9 @@ class AnswerTableTest {
     AnswerTable moved = table.withMac(MacAddress.BROADCAST);
 
     assertThat(moved.mac()).isEqualTo(MacAddress.BROADCAST);
-    assertThat(moved.owns(ip)).isTrue();
-    assertThat(table.withOwned(List.of()).owns(ip)).isFalse();
-    assertThat(table.owns(ip)).isTrue();
+    assertThat(owns(moved, ip)).isTrue();
+    assertThat(owns(table.withOwned(List.of()), ip)).isFalse();
+    assertThat(owns(table, ip)).isTrue();
   }
 
   @RepeatedTest(50)
@@ -72,9 +73,18 @@ class AnswerTableTest {
     AnswerTable table = AnswerTable.of(MAC, all, List.of()).withOwned(given);
 
     for (InetAddress address : all) {
-      assertThat(table.owns(address))
+      assertThat(owns(table, address))
           .as("seed %d, %s", seed, address)
           .isEqualTo(owned.contains(address.getHostAddress()));
     }
+  }
+
+  /** Looks the address up as the responder does, by the numbers in a frame. */
+  private static boolean owns(AnswerTable table, InetAddress ip) {
+    ByteBuffer bytes = ByteBuffer.wrap(ip.getAddress());
+    return table.isOwned(
+        bytes.remaining() == Integer.BYTES
+            ? table.find(bytes.getInt())
+            : table.find(bytes.getLong(), bytes.getLong()));
   }
 }

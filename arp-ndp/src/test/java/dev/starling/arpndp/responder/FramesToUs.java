@@ -23,7 +23,7 @@ final class FramesToUs {
               ReferenceTable.V4_ASKER)
           .encode();
     }
-    byte[] advertisement = Announcements.frames(ip, mac).getFirst();
+    byte[] advertisement = Announcements.frames(ip, mac, /* router= */ false).getFirst();
     Octets.put48(advertisement, 0, ReferenceTable.OWN.value());
     return advertisement;
   }

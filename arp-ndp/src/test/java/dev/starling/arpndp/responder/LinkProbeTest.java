@@ -50,7 +50,7 @@ class LinkProbeTest {
     InetAddress neighbour = sourceOf(ipv6);
     respond(FramesToUs.answer(neighbour, PEER));
     responder.expectReply(neighbour);
-    Announcements.frames(neighbour, PEER).forEach(this::respond);
+    Announcements.frames(neighbour, PEER, /* router= */ false).forEach(this::respond);
     assertThat(replies).isEmpty();
 
     respond(FramesToUs.answer(neighbour, PEER));
@@ -67,7 +67,7 @@ class LinkProbeTest {
     responder.surveying(true);
     respond(FramesToUs.answer(ip, PEER));
     assertThat(claims).isEmpty();
-    respond(Announcements.frames(ip, PEER).getFirst());
+    respond(Announcements.frames(ip, PEER, /* router= */ false).getFirst());
     assertThat(claims).as("an announcement").hasSize(1);
 
     nanos += 1_000_000_000L;
@@ -88,7 +88,7 @@ class LinkProbeTest {
     MacAddress port = ReferenceTable.STRANGER;
     responder.bondPorts(Set.of(port));
 
-    for (byte[] frame : Announcements.frames(targetOf(ipv6), port)) {
+    for (byte[] frame : Announcements.frames(targetOf(ipv6), port, /* router= */ false)) {
       assertThat(responder.respond(frame, frame.length, new byte[Responder.LONGEST_ANSWER]))
           .isEqualTo(FrameDropReason.OWN_FRAME.verdict());
     }

@@ -154,7 +154,7 @@ class RadarFloodTest {
   }
 
   private void announce(InetAddress ip, MacAddress mac) {
-    Announcements.frames(ip, mac).forEach(this::respond);
+    Announcements.frames(ip, mac, /* router= */ false).forEach(this::respond);
   }
 
   private void respond(byte[] frame) {

@@ -75,7 +75,8 @@ class RadarTest {
 
   @Test
   void hearsNothingOfOurOwnAnnouncements() {
-    Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN).forEach(this::respond);
+    Announcements.frames(ReferenceTable.V4, ReferenceTable.OWN, /* router= */ false)
+        .forEach(this::respond);
 
     assertThat(heard).isEmpty();
   }
@@ -90,8 +91,6 @@ class RadarTest {
 
     announce(ReferenceTable.V4);
     assertThat(heard).hasSize(2);
-    assertThat(responder.counters().radarTold()).isEqualTo(2);
-    assertThat(responder.counters().radarSuppressed()).isEqualTo(20);
   }
 
   @Test
@@ -105,7 +104,8 @@ class RadarTest {
     respond(request);
     announce(ReferenceTable.V4);
     respond(request);
-    Announcements.frames(ReferenceTable.V4, ReferenceTable.ASKER).forEach(this::respond);
+    Announcements.frames(ReferenceTable.V4, ReferenceTable.ASKER, /* router= */ false)
+        .forEach(this::respond);
 
     assertThat(heard)
         .containsExactly(
@@ -129,8 +129,10 @@ class RadarTest {
     respond(
         ReferenceTable.solicitation(
             ReferenceTable.V6_ASKER, ReferenceTable.group(ReferenceTable.V6), true));
-    Announcements.frames(ReferenceTable.V6_ASKER, ReferenceTable.STRANGER).forEach(this::respond);
-    Announcements.frames(WITNESS, ReferenceTable.STRANGER).forEach(this::respond);
+    Announcements.frames(ReferenceTable.V6_ASKER, ReferenceTable.STRANGER, /* router= */ false)
+        .forEach(this::respond);
+    Announcements.frames(WITNESS, ReferenceTable.STRANGER, /* router= */ false)
+        .forEach(this::respond);
 
     assertThat(heard).isEmpty();
   }
@@ -149,7 +151,7 @@ class RadarTest {
   }
 
   private void announce(InetAddress ip) {
-    Announcements.frames(ip, ReferenceTable.STRANGER).forEach(this::respond);
+    Announcements.frames(ip, ReferenceTable.STRANGER, /* router= */ false).forEach(this::respond);
   }
 
   private void answerUs(InetAddress ip, MacAddress mac) {

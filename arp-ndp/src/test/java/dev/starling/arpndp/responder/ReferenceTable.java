@@ -173,7 +173,7 @@ public final class ReferenceTable {
     rows.add(
         silent(
             "announcement by another owner",
-            Announcements.frames(V4_NOT_OWNED, STRANGER).getFirst(),
+            Announcements.frames(V4_NOT_OWNED, STRANGER, /* router= */ false).getFirst(),
             FrameDropReason.FOREIGN_CLAIM));
   }
 
@@ -282,18 +282,18 @@ public final class ReferenceTable {
       rows.add(
           silent(
               "NA for our IP",
-              Announcements.frames(V6, STRANGER).getFirst(),
+              Announcements.frames(V6, STRANGER, /* router= */ false).getFirst(),
               FrameDropReason.FOREIGN_CLAIM));
       rows.add(
           silent(
               "NA for another",
-              Announcements.frames(V6_ASKER, STRANGER).getFirst(),
+              Announcements.frames(V6_ASKER, STRANGER, /* router= */ false).getFirst(),
               FrameDropReason.NOT_A_QUESTION));
       rows.add(
           silent(
               "solicited NA to a group",
               patched(
-                  Announcements.frames(V6, STRANGER).getFirst(),
+                  Announcements.frames(V6, STRANGER, /* router= */ false).getFirst(),
                   byteAt(44, NeighborAdvertisement.SOLICITED)),
               FrameDropReason.SOLICITED_TO_GROUP));
     }

@@ -247,7 +247,7 @@ class ResponderTest {
   @Test
   void stopsWithTheNextTable() {
     byte[] request = ReferenceTable.request(f -> {});
-    responder.publish(responder.published().withOwned(List.of()));
+    responder.publish(ReferenceTable.answerTable().withOwned(List.of()));
 
     assertThat(reason(request)).isEqualTo(FrameDropReason.NOT_OWNED);
   }
@@ -295,10 +295,5 @@ class ResponderTest {
       case Parsed.Ok<T>(T value) -> value;
       case Parsed.Bad<T>(var reason) -> throw new AssertionError(reason);
     };
-  }
-
-  @Test
-  void knowsItsOwnMacAddress() {
-    assertThat(responder.published().mac()).isEqualTo(new MacAddress(0x0200_0000_000aL));
   }
 }

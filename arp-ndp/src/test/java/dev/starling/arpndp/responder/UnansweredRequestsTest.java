@@ -103,7 +103,7 @@ class UnansweredRequestsTest {
     assertThat(responder.pollEndedLapse()).isFalse();
 
     nowNanos += millis * 1_000_000;
-    responder.publish(stillOwns ? responder.published() : BLANK);
+    responder.publish(stillOwns ? BLANK.withOwned(List.of(V4, V6)) : BLANK);
     leaseNanos = Long.MAX_VALUE;
     List<Integer> sent = new ArrayList<>();
     assertThat(responder.pollEndedLapse()).isTrue();

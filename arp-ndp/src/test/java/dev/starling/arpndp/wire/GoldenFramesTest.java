@@ -86,7 +86,7 @@ class GoldenFramesTest {
     if (ArpPacket.parse(frame, frame.length) instanceof Parsed.Ok<ArpPacket>(var packet)) {
       written.add(packet.encode());
     }
-    if (NeighborSolicitation.parse(frame, frame.length)
+    if (Solicitations.parse(frame, frame.length)
         instanceof Parsed.Ok<NeighborSolicitation>(var message)) {
       written.add(message.encode());
     }

@@ -18,7 +18,7 @@ final class WireCheck {
     check(
         hex,
         hex.solicitationFaults(),
-        NeighborSolicitation.parse(frame, frame.length),
+        Solicitations.parse(frame, frame.length),
         WireCheck::solicitation);
     check(
         hex,

@@ -63,7 +63,7 @@ class WireTest {
   @Test
   void readsASolicitation() {
     byte[] frame = HexFormat.of().parseHex(SOLICITATION);
-    NeighborSolicitation message = ok(NeighborSolicitation.parse(frame, frame.length));
+    NeighborSolicitation message = ok(Solicitations.parse(frame, frame.length));
 
     assertThat(message.source()).isEqualTo(InetAddress.ofLiteral("2001:db8::1"));
     assertThat(message.target()).isEqualTo(InetAddress.ofLiteral("2001:db8::9"));
@@ -93,7 +93,7 @@ class WireTest {
     Inet6Address to = group ? IpAddresses.solicitedNodeGroup(target) : unicast(random);
     NeighborSolicitation solicitation =
         new NeighborSolicitation(ethernet, unicast(random), to, target, options);
-    check(seed, solicitation, solicitation.encode(), NeighborSolicitation::parse);
+    check(seed, solicitation, solicitation.encode(), Solicitations::parse);
 
     Flags flags = new Flags(random.nextBoolean(), !group, random.nextBoolean());
     NeighborAdvertisement advertisement =

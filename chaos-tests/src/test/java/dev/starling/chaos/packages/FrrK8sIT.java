@@ -17,8 +17,11 @@ import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
+import dev.starling.frr.model.PeerAddress;
+import dev.starling.frr.model.RemoteAs;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
+import dev.starling.frr.model.Timers;
 import dev.starling.kube.client.KubeAccess;
 import dev.starling.kube.write.frrk8s.rules.FrrConfigurationName;
 import dev.starling.speaker.announce.bgp.FrrK8sWorker;
@@ -152,7 +155,20 @@ final class FrrK8sIT {
             () -> BgpSettings.NONE,
             _ -> {},
             errors::add);
-    Neighbor tor = Neighbor.plain("tor", ServiceIp.of("192.0.2.254"), 65_000, 65_001);
+    Neighbor tor =
+        new Neighbor(
+            "tor",
+            new PeerAddress.Ip(ServiceIp.of("192.0.2.254")),
+            Neighbor.PORT,
+            new RemoteAs.Fixed(65_000),
+            65_001,
+            null,
+            Timers.DEFAULT,
+            null,
+            false,
+            false,
+            false,
+            null);
     var router = new Router(65_001, ServiceIp.of("192.0.2.1"), 0, List.of(tor), List.of());
     var peer = new PeerCandidate(tor, 65_001, null, "settings", new TreeMap<>());
     ServiceIp ip = ServiceIp.of("198.51.100.1");

@@ -84,11 +84,6 @@ public final class BgpDiffer implements Differ {
           this::adjustNeighbors,
           this::collect);
 
-  /** Makes a differ that leaves FRR's restart time of 120 s. */
-  public BgpDiffer() {
-    this(0);
-  }
-
   /**
    * Makes a differ for an empty bgpd.
    *

@@ -39,23 +39,6 @@ public record Neighbor(
     }
   }
 
-  /** Returns a session with the default of every optional value. */
-  public static Neighbor plain(String name, ServiceIp ip, long remoteAs, long localAs) {
-    return new Neighbor(
-        name,
-        new PeerAddress.Ip(ip),
-        PORT,
-        new RemoteAs.Fixed(remoteAs),
-        localAs,
-        null,
-        Timers.DEFAULT,
-        null,
-        false,
-        false,
-        false,
-        null);
-  }
-
   /** Returns the same session with this BFD profile, or without BFD. */
   public Neighbor withBfd(@Nullable BfdProfile profile) {
     return withBfd(profile, multihop);

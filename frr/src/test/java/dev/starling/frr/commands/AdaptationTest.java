@@ -37,7 +37,7 @@ class AdaptationTest implements Topology {
   @Test
   void theRouteToAnInternalPeerCountsOnlyWhenItsSessionComesUp() {
     Neighbor inner =
-        Neighbor.plain("rr", ServiceIp.of("10.0.0.1"), 1, 1).withBfd(BfdProfile.DEFAULT);
+        Samples.plain("rr", ServiceIp.of("10.0.0.1"), 1, 1).withBfd(BfdProfile.DEFAULT);
     Routing routing = routing("10.0.0.9", inner);
     assertThat(peer(apply(routing, "Active")).multihop()).isFalse();
     far = true;

@@ -37,7 +37,7 @@ class BgpDifferPropertyTest {
   private static final List<String> IPS =
       List.of("198.18.0.1", "198.18.0.2", "198.18.0.3", "2001:db8::1", "2001:db8::2");
 
-  private final BgpDiffer differ = new BgpDiffer();
+  private final BgpDiffer differ = new BgpDiffer(/* restartSeconds= */ 0);
   private final FrrModel frr = new FrrModel();
   private final Map<String, Neighbor> neighbors = new TreeMap<>();
   private SplittableRandom random = new SplittableRandom(0);
@@ -57,7 +57,13 @@ class BgpDifferPropertyTest {
       Consumer<String> check = disturbed ? _ -> {} : invariants(before, next);
       apply(differ, frr, next, _ -> true, Integer.MAX_VALUE, check);
       FrrModel fresh = new FrrModel();
-      apply(new BgpDiffer(), fresh, next, _ -> true, Integer.MAX_VALUE, _ -> {});
+      apply(
+          new BgpDiffer(/* restartSeconds= */ 0),
+          fresh,
+          next,
+          _ -> true,
+          Integer.MAX_VALUE,
+          _ -> {});
       assertThat(frr.sent()).isEqualTo(expected(next)).isEqualTo(fresh.sent());
       assertThat(frr.sessions()).isEqualTo(fresh.sessions()).hasSameSizeAs(neighbors);
       assertThat(frr.routeMaps())

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class BgpDifferTest {
   private static final Set<Export> PLAIN = Set.of(Export.PLAIN);
 
-  private final BgpDiffer differ = new BgpDiffer();
+  private final BgpDiffer differ = new BgpDiffer(/* restartSeconds= */ 0);
 
   @Test
   void aSessionOpensLastAndAcceptsNothing() {
@@ -107,7 +107,7 @@ class BgpDifferTest {
 
   @Test
   void anInternalPeerDecidesTheAsOfTheInstance() {
-    Neighbor inner = Neighbor.plain("i", ServiceIp.of("10.0.0.3"), 65_002, 65_002);
+    Neighbor inner = Samples.plain("i", ServiceIp.of("10.0.0.3"), 65_002, 65_002);
     assertThat(converge(differ, routing(Map.of(), 0, A, inner)))
         .filteredOn(line -> line.contains("local-as"))
         .containsExactly("neighbor 10.0.0.1 local-as 65001 no-prepend replace-as");

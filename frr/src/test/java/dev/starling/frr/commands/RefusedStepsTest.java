@@ -14,7 +14,7 @@ class RefusedStepsTest {
       Samples.routing(Map.of(), 0, Samples.neighbor("10.0.0.7", false, false, null));
 
   private final RefusedSteps refusals = new RefusedSteps();
-  private final BgpDiffer differ = new BgpDiffer();
+  private final BgpDiffer differ = new BgpDiffer(/* restartSeconds= */ 0);
   private final List<Long> attempts = new ArrayList<>();
 
   @Test

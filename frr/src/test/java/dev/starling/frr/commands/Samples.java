@@ -25,10 +25,27 @@ import org.jspecify.annotations.Nullable;
 /** Desired states for tests. */
 public final class Samples {
   public static final String SECRET = "s3cr|t";
-  public static final Neighbor A = Neighbor.plain("a", ServiceIp.of("10.0.0.1"), 65_000, 65_001);
-  public static final Neighbor B = Neighbor.plain("b", ServiceIp.of("10.0.0.2"), 65_000, 65_001);
+  public static final Neighbor A = plain("a", ServiceIp.of("10.0.0.1"), 65_000, 65_001);
+  public static final Neighbor B = plain("b", ServiceIp.of("10.0.0.2"), 65_000, 65_001);
 
   private Samples() {}
+
+  /** Returns a session with the default of every optional value. */
+  public static Neighbor plain(String name, ServiceIp ip, long remoteAs, long localAs) {
+    return new Neighbor(
+        name,
+        new PeerAddress.Ip(ip),
+        Neighbor.PORT,
+        new RemoteAs.Fixed(remoteAs),
+        localAs,
+        null,
+        Timers.DEFAULT,
+        null,
+        false,
+        false,
+        false,
+        null);
+  }
 
   public static PeerAddress address(String text) {
     ServiceIp ip = ServiceIp.parse(text);

@@ -1,10 +1,11 @@
 package dev.starling.speaker.jvm;
 
 import dev.starling.arpndp.link.FrameHandler;
-import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.Link;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkListener;
+import dev.starling.arpndp.link.LinkStats;
+import dev.starling.arpndp.link.SendResult;
 import dev.starling.arpndp.responder.Radar;
 import dev.starling.arpndp.responder.Responder;
 import dev.starling.arpndp.wire.MacAddress;
@@ -54,7 +55,6 @@ import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +99,6 @@ final class FailoverWarmUp {
   private final EventQueue queue;
   private final MembershipEvents events;
   private final Loop loop;
-  private final InMemoryLink link;
   private final boolean connections;
   private final Runnable giveWay;
   private final EffectExecutor executor;
@@ -117,7 +116,7 @@ final class FailoverWarmUp {
     events = new MembershipEvents(queue);
     FrameLease permit = new FrameLease(membership::leaseUntilNanos, now);
     PortTable ports = new PortTable(this::now, permit);
-    InMemoryOpener opener = new InMemoryOpener();
+    SilentOpener opener = new SilentOpener();
     Port port =
         new Port(
             LINK,
@@ -127,7 +126,6 @@ final class FailoverWarmUp {
     SortedSet<ServiceIp> ips = ips();
     port.configure(new LinkAddresses(ips, ips, false), List.of());
     port.seen(opener.info, now);
-    link = opener.opened.getFirst();
     ports.add(port);
     Speaker core =
         new Speaker(
@@ -307,7 +305,6 @@ final class FailoverWarmUp {
     pass();
     proxyRounds +=
         loop.diagnosis().graces().stream().anyMatch(it -> !it.answered().isEmpty()) ? 1 : 0;
-    link.takeSent();
     queue.ask(loop::captureNow);
     pass();
   }
@@ -328,7 +325,6 @@ final class FailoverWarmUp {
 
   private void evict() throws InterruptedException {
     install(List.of(members.getFirst(), members.getLast()));
-    link.takeSent();
   }
 
   private ViewId install(List<MemberId> present) throws InterruptedException {
@@ -374,21 +370,44 @@ final class FailoverWarmUp {
   }
 
   /** Opens links that send nowhere. */
-  private static final class InMemoryOpener implements LinkOpener {
+  private static final class SilentOpener implements LinkOpener {
     private final LinkInfo info =
         new LinkInfo(LINK, true, 1, true, true, 1, MAC, false, "", 1_500, List.of());
-    private final List<InMemoryLink> opened = new ArrayList<>();
 
     @Override
     public Opening open(
         LinkInfo of, Collection<InetAddress> named, FrameHandler handler, LinkListener listener) {
-      InMemoryLink fresh = new InMemoryLink(of, handler);
-      opened.add(fresh);
-      return new Opening.Opened(fresh);
+      return new Opening.Opened(new SilentLink(of));
     }
 
     @Override
     public void refilter(Link of, Collection<InetAddress> named) {}
+  }
+
+  /** Discards all frames. */
+  private record SilentLink(LinkInfo info) implements Link {
+    @Override
+    public SendResult send(byte[] frame, int length) {
+      return SendResult.SENT;
+    }
+
+    @Override
+    public boolean isAlive() {
+      return true;
+    }
+
+    @Override
+    public long busySinceNanos() {
+      return 0;
+    }
+
+    @Override
+    public LinkStats stats() {
+      return new LinkStats(0, 0, 0, 0, 0);
+    }
+
+    @Override
+    public void close() {}
   }
 
   /** Discards all notes. */

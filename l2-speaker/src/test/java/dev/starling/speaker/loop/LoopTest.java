@@ -2,7 +2,7 @@ package dev.starling.speaker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.link.InMemoryLink;
+import dev.starling.arpndp.responder.FrameDropReason;
 import dev.starling.arpndp.responder.WitnessProbe;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Description;
@@ -26,6 +26,7 @@ import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
 import dev.starling.speaker.announce.link.FakeInterfaces;
 import dev.starling.speaker.announce.link.FakeOpener;
+import dev.starling.speaker.announce.link.InMemoryLink;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
 import java.net.InetAddress;
@@ -343,7 +344,7 @@ class LoopTest {
 
   @Test
   void aDrainHandsOverAndThenLeaves() throws InterruptedException {
-    joinTwo();
+    InMemoryLink link = joinTwo();
     queue.post(new Event.DrainRequested());
     turns(1);
     assertThat(left).isFalse();
@@ -354,11 +355,13 @@ class LoopTest {
     turns(1);
 
     assertThat(left).isTrue();
+    MacAddress client = new MacAddress(0x0200_0000_0077L);
+    link.deliver(
+        WitnessProbe.frame(ServiceIp.of("192.0.2.80").address(), client, List.of()).orElseThrow());
     assertThat(table.all())
-        .allSatisfy(
-            port ->
-                assertThat(port.responder().published().owns(ServiceIp.of("192.0.2.80").address()))
-                    .isFalse());
+        .singleElement()
+        .extracting(port -> port.responder().counters().dropped(FrameDropReason.NOT_OWNED))
+        .isEqualTo(1L);
   }
 
   @Test

@@ -32,11 +32,6 @@ public final class Sealer {
     this.cluster = cluster.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** This process's own session. */
-  public long session() {
-    return session;
-  }
-
   /**
    * Returns a new frame that carries {@code length} bytes of {@code data}.
    *

@@ -17,13 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class FrameTest {
+  private static final long SESSION = 0x1122334455667788L;
   static final long NOW = 1_800_000_000L;
   static final FrameRoute ROUTE = route("192.0.2.1", 7946, "192.0.2.2", 7946);
   private static final MasterKey KEY = key(1);
   private static final Keyring RING = new Keyring(List.of(KEY));
   private static final byte[] DATA = "who is there".getBytes(UTF_8);
 
-  private final Sealer sealer = new Sealer(0x1122334455667788L, "blue");
+  private final Sealer sealer = new Sealer(SESSION, "blue");
   private final Opener opener = new Opener(99, "blue");
 
   /**
@@ -42,7 +43,7 @@ final class FrameTest {
   /** As after a virtual machine went back to a snapshot: session, keys and counter come again. */
   @Test
   void isSealedUnlikeOneWithItsCounterOfAnotherTime() {
-    Sealer setBack = new Sealer(sealer.session(), "blue");
+    Sealer setBack = new Sealer(SESSION, "blue");
     byte[] before = seal();
     byte[] after = setBack.seal(KEY, KEY.id(), NOW + 1, ROUTE, DATA, 0, DATA.length);
     assertThat(sealed(after)).isNotEqualTo(sealed(before));
@@ -62,7 +63,7 @@ final class FrameTest {
       assertThat(data).isEqualTo(DATA);
       assertThat(header.counter()).isEqualTo(1);
       assertThat(header.newestId()).isEqualTo(KEY.id());
-      assertThat(header.session()).isEqualTo(sealer.session());
+      assertThat(header.session()).isEqualTo(SESSION);
     }
   }
 
@@ -154,7 +155,7 @@ final class FrameTest {
 
   @Test
   void isDroppedByTheSessionThatHasSealedIt() {
-    Opener self = new Opener(sealer.session(), "blue");
+    Opener self = new Opener(SESSION, "blue");
     byte[] frame = seal();
     assertThat(self.open(RING, ROUTE, frame, 0, frame.length, NOW, 0))
         .isEqualTo(new Opened.Dropped(DropReason.OWN));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.core.Effect;
+import dev.starling.core.Neighbors;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
@@ -39,7 +40,7 @@ class BgpWorkerTest {
       new Effect.SetRoutes(
           new Routing(
               new Router(
-                  65_001, IP, 0, List.of(Neighbor.plain("r", IP, 65_000, 65_001)), List.of()),
+                  65_001, IP, 0, List.of(Neighbors.plain("r", IP, 65_000, 65_001)), List.of()),
               new TreeMap<>(Map.of(new Subnet(IP, 32), Set.of(Export.PLAIN))),
               0,
               true),

@@ -1,7 +1,6 @@
 package dev.starling.speaker.announce.link;
 
 import dev.starling.arpndp.link.FrameHandler;
-import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.Link;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkListener;

@@ -2,7 +2,6 @@ package dev.starling.speaker.announce.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;

@@ -2,7 +2,6 @@ package dev.starling.speaker.announce.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.LinkEnd;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.SendResult;
@@ -16,6 +15,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.announce.l2.LinkAddresses;
 import dev.starling.election.ServiceIp;
 import java.net.InetAddress;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,7 +100,13 @@ class PortTest {
     assertThat(opener.attempts).isEqualTo(3);
     assertThat(Objects.requireNonNull(port.link()).info().mac())
         .isEqualTo(new MacAddress(0x0200_0000_0002L));
-    assertThat(port.responder().published().mac()).isEqualTo(new MacAddress(0x0200_0000_0002L));
+    port.own(ONE);
+    InMemoryLink link = opener.opened.getLast();
+    MacAddress client = new MacAddress(0x0200_0000_0077L);
+    link.deliver(WitnessProbe.frame(IPV4.address(), client, List.of()).orElseThrow());
+    assertThat(HexFormat.of().formatHex(link.takeSent().getLast(), 6, 12))
+        .as("the source of the reply")
+        .isEqualTo("020000000002");
   }
 
   @Test
@@ -175,7 +181,7 @@ class PortTest {
     assertThat(port.announce(List.of(first), () -> true)).isTrue();
     assertThat(port.announce(List.of(rest), () -> true)).isTrue();
 
-    List<byte[]> round = Announcements.frames(IPV4.address(), FakeOpener.MAC);
+    List<byte[]> round = Announcements.frames(IPV4.address(), FakeOpener.MAC, /* router= */ false);
     assertThat(link.takeSent()).containsExactlyElementsOf(round);
   }
 

@@ -3,6 +3,7 @@ package dev.starling.core.step.bgpplan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.starling.core.Neighbors;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
 import java.net.InetAddress;
@@ -18,7 +19,7 @@ class PeerMergeTest {
 
   private static PeerCandidate peer(int host, long remoteAs, long localAs, @Nullable String id) {
     Neighbor neighbor =
-        Neighbor.plain("p" + host, ServiceIp.of("10.0.0." + host), remoteAs, localAs);
+        Neighbors.plain("p" + host, ServiceIp.of("10.0.0." + host), remoteAs, localAs);
     return new PeerCandidate(
         neighbor,
         localAs,

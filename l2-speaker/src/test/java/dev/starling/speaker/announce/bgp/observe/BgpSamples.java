@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.Neighbors;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -58,7 +59,7 @@ public final class BgpSamples {
   /** Returns the same with a prefix before each service's name. */
   public static BgpReport full(String prefix) {
     var samples = new BgpSamples();
-    Neighbor six = Neighbor.plain("six", ServiceIp.of("2001:db8::1"), 65000, 65001);
+    Neighbor six = Neighbors.plain("six", ServiceIp.of("2001:db8::1"), 65000, 65001);
     samples.peers.add(new PeerCandidate(six, 65001, null, "settings", new TreeMap<>()));
     samples.session(TOR, "Established", 1, 0, "");
     samples.session("2001:db8::1", "Active", 0, 2, "Hold Timer Expired");

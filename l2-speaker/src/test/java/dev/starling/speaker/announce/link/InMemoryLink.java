@@ -1,5 +1,10 @@
-package dev.starling.arpndp.link;
+package dev.starling.speaker.announce.link;
 
+import dev.starling.arpndp.link.FrameHandler;
+import dev.starling.arpndp.link.Link;
+import dev.starling.arpndp.link.LinkInfo;
+import dev.starling.arpndp.link.LinkStats;
+import dev.starling.arpndp.link.SendResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
