@@ -99,8 +99,8 @@ public final class LocalMemberState {
     return Instants.earlier(barrierNanos, repeatNanos);
   }
 
-  /** Whether an unacknowledged description must be repeated now. Schedules the next repetition. */
-  public boolean isRepeatDue(long nowNanos) {
+  /** Counts a repetition that is due and schedules the next. Returns whether to send one now. */
+  public boolean startRepeatIfDue(long nowNanos) {
     if (!Instants.hasCome(repeatNanos, nowNanos)) {
       return false;
     }

@@ -61,7 +61,8 @@ public final class MemberTable {
   private boolean selfVotesOnly;
   private long revision;
   private long fieldsRevision;
-  private Summary summary = new Summary(-1, 0, false, List.of());
+  private Summary summary =
+      new Summary(-1, /* confirmed= */ 0, /* allUseFields= */ false, List.of());
   private @Nullable View view;
   private @Nullable MemberTable previous;
 

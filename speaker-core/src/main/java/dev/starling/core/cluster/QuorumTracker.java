@@ -158,7 +158,7 @@ public final class QuorumTracker implements Part {
   /** Returns when {@code status} next changes the election without an event, or NEVER. */
   public long expiryNanos(QuorumStatus status) {
     return Instants.earlier(
-        status.keeps(true) ? step.viewNanos() + keepNanos : Instants.NEVER,
+        status.keeps(/* unique= */ true) ? step.viewNanos() + keepNanos : Instants.NEVER,
         status.mustProbeSoon() ? step.viewNanos() + ASSUME_NANOS : Instants.NEVER);
   }
 

@@ -153,6 +153,9 @@ public final class UniqueGuard implements Part {
       openSinceNanos = NEVER;
     }
     verdict = isActive() ? judge(nowNanos) : Verdict.FREE;
+    if (verdict == Verdict.FROZEN && !chain.isCurrent()) {
+      wakeAt(openSinceNanos + timeoutNanos);
+    }
   }
 
   private void review(ViewChain.Link current, long nowNanos) {
@@ -166,14 +169,26 @@ public final class UniqueGuard implements Part {
       // view may still close the gap.
       if (!isActive()) {
         restartChain(NEVER);
-      } else if (chain.confirmed() == null || hasCome(quorumSinceNanos + timeoutNanos, nowNanos)) {
+      } else if (chain.confirmed() == null
+          || Instants.hasCome(quorumSinceNanos + timeoutNanos, nowNanos)) {
         restartChain(quorumSinceNanos + QuorumDemand.TIMEOUTS * timeoutNanos);
+      } else {
+        wakeAt(quorumSinceNanos + timeoutNanos);
       }
     }
-    if (outsidersEndNanos != NEVER && hasCome(outsidersEndNanos, nowNanos)) {
+    if (outsidersEndNanos != NEVER && Instants.hasCome(outsidersEndNanos, nowNanos)) {
       outsidersEndNanos = NEVER;
     }
-    departures.removeIf(departure -> isOver(departure, current, nowNanos));
+    wakeAt(outsidersEndNanos);
+    for (DepartedMember departure : departures.stream().filter(this::isOutvoted).toList()) {
+      departure.outvoted(nowNanos);
+      long endNanos = leaseEndNanos(departure);
+      if (isBack(departure, current) || Instants.hasCome(endNanos, nowNanos)) {
+        departures.remove(departure);
+      } else {
+        wakeAt(endNanos);
+      }
+    }
     if (departures.isEmpty()) {
       heardNanos.keySet().removeIf(report -> report.view() <= current.sequence());
     }
@@ -185,20 +200,25 @@ public final class UniqueGuard implements Part {
     outsidersEndNanos = endNanos;
   }
 
-  private boolean isOver(DepartedMember departure, ViewChain.Link current, long nowNanos) {
+  /** Whether a quorum has confirmed the view without the member, or a later one. */
+  private boolean isOutvoted(DepartedMember departure) {
     ViewChain.Link confirmed = chain.confirmed();
+    return confirmed != null && confirmed.sequence() >= departure.without.sequence();
+  }
+
+  /**
+   * Whether the member's node is in the view again, which ends the wait early: either the member
+   * releases its IPs itself, or a new process has replaced it.
+   */
+  private static boolean isBack(DepartedMember departure, ViewChain.Link current) {
+    return current.confirmedNanos.keySet().stream()
+        .anyMatch(each -> each.node() == departure.member.node());
+  }
+
+  private long leaseEndNanos(DepartedMember departure) {
     long view = departure.without.sequence();
-    if (confirmed == null || confirmed.sequence() < view) {
-      return false;
-    }
-    departure.outvoted(nowNanos);
-    MemberId gone = departure.member;
-    // The wait ends early if the member's node is back in the view: either the member releases its
-    // IPs itself, or a new process has replaced it.
-    return current.confirmedNanos.keySet().stream().anyMatch(each -> each.node() == gone.node())
-        || hasCome(
-            departure.endNanos(by -> heardNanos.getOrDefault(new Report(view, gone, by), NEVER)),
-            nowNanos);
+    return departure.endNanos(
+        by -> heardNanos.getOrDefault(new Report(view, departure.member, by), NEVER));
   }
 
   private Verdict judge(long nowNanos) {
@@ -212,17 +232,14 @@ public final class UniqueGuard implements Part {
     if (!chain.isCurrent()) {
       // Release the unique IPs if the view stays unconfirmed for a timeout. Otherwise the expiry of
       // the quorum lease would silence this node's other IPs too.
-      boolean late = hasCome(openSinceNanos + timeoutNanos, nowNanos);
+      boolean late = Instants.hasCome(openSinceNanos + timeoutNanos, nowNanos);
       return late ? Verdict.UNCONFIRMED : Verdict.FROZEN;
     }
     return departures.isEmpty() ? Verdict.FREE : Verdict.FROZEN;
   }
 
-  /** Whether {@code nanos} has come; otherwise it becomes a deadline. */
-  private boolean hasCome(long nanos, long nowNanos) {
-    boolean come = Instants.hasCome(nanos, nowNanos);
-    deadlineNanos = come ? deadlineNanos : Instants.earlier(deadlineNanos, nanos);
-    return come;
+  private void wakeAt(long nanos) {
+    deadlineNanos = Instants.earlier(deadlineNanos, nanos);
   }
 
   public Verdict verdict() {

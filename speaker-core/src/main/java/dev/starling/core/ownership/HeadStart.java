@@ -230,7 +230,7 @@ public final class HeadStart {
     boolean awaited =
         tenures.reservations.hasReconnected()
             || tenures.reservations.has(node::equals, Reason.ABSENT, Reason.STALLED);
-    if (nodes.of(node).heardOutside(nowNanos) && (!quorum || awaited)) {
+    if (nodes.of(node).recordHello(nowNanos) && (!quorum || awaited)) {
       tenures.apply(new Evidence.SpeakerAlive(node, nowNanos));
     }
   }

@@ -78,7 +78,7 @@ final class Describer implements ElectionPart {
     }
     if (viewIsNew || changed) {
       send(out);
-    } else if (own.isRepeatDue(nowNanos)) {
+    } else if (own.startRepeatIfDue(nowNanos)) {
       exchange.repeat(message(), out);
     }
     if (viewIsNew) {

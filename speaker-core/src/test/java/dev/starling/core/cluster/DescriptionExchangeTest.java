@@ -69,8 +69,8 @@ class DescriptionExchangeTest {
 
     exchange.received(member("b"), new PeerMessage.Applied(own.sequence()), 200_000_000, out);
 
-    assertThat(own.isRepeatDue(449_000_000)).isFalse();
-    assertThat(own.isRepeatDue(450_000_000)).isTrue();
+    assertThat(own.startRepeatIfDue(449_000_000)).isFalse();
+    assertThat(own.startRepeatIfDue(450_000_000)).isTrue();
   }
 
   @ParameterizedTest

@@ -69,7 +69,7 @@ class LocalMemberStateTest {
   void whoeverDoesNotConfirmAGainIsWaitedForUntilAKernelHasAskedAgain(long start) {
     own.describe(ON_A, OTHERS, start);
     assertThat(own.deadlineNanos()).isEqualTo(start + 250 * MILLI_NANOS);
-    assertThat(own.isRepeatDue(start + 250 * MILLI_NANOS)).isTrue();
+    assertThat(own.startRepeatIfDue(start + 250 * MILLI_NANOS)).isTrue();
     assertThat(own.applyIfAcknowledged(OTHERS, start + Delays.GAIN_NANOS - 1)).isFalse();
     assertThat(own.applyIfAcknowledged(OTHERS, start + Delays.GAIN_NANOS)).isTrue();
     assertThat(own.unacknowledged()).isEqualTo(2);
@@ -177,10 +177,10 @@ class LocalMemberStateTest {
   @Test
   void sameIsSaidAgainEverMoreRarelyForTenSeconds() {
     own.describe(ON_A, OTHERS, 0);
-    assertThat(own.isRepeatDue(249 * MILLI_NANOS)).isFalse();
+    assertThat(own.startRepeatIfDue(249 * MILLI_NANOS)).isFalse();
     List<Long> millis = new ArrayList<>();
     for (long now = 0; now < 60_000 * MILLI_NANOS; now += 10 * MILLI_NANOS) {
-      if (own.isRepeatDue(now)) {
+      if (own.startRepeatIfDue(now)) {
         millis.add(now / MILLI_NANOS);
       }
     }
@@ -194,7 +194,7 @@ class LocalMemberStateTest {
   void nothingIsRepeatedOnceAllHaveConfirmed() {
     own.describe(ON_A, OTHERS, 0);
     confirmAll();
-    assertThat(own.isRepeatDue(250 * MILLI_NANOS)).isFalse();
+    assertThat(own.startRepeatIfDue(250 * MILLI_NANOS)).isFalse();
   }
 
   private void settledOn(Description description) {

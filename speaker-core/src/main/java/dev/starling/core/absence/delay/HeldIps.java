@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param partial whether the speaker has just started, and does not know all roles yet
  */
 public record HeldIps(boolean partial, SortedMap<ServiceIp, Entry> entries) {
-  public static final HeldIps NONE = new HeldIps(false, Collections.emptySortedMap());
+  public static final HeldIps NONE =
+      new HeldIps(/* partial= */ false, Collections.emptySortedMap());
 
   /** Enough for 2,000 IPs of one pool. */
   private static final int BYTES_MAX = 4_096;
@@ -58,7 +59,7 @@ public record HeldIps(boolean partial, SortedMap<ServiceIp, Entry> entries) {
   public HeldIps completedBy(HeldIps earlier) {
     var all = new TreeMap<>(earlier.entries);
     all.putAll(entries);
-    return new HeldIps(false, all);
+    return new HeldIps(/* partial= */ false, all);
   }
 
   public List<Byte> encode() {

@@ -56,7 +56,8 @@ final class Declarations {
     PrimaryField next =
         replicas.isEmpty()
             ? null
-            : new PrimaryField(false, fences.exist(), cards, fences.declared(), entries, services);
+            : new PrimaryField(
+                /* partial= */ false, fences.exist(), cards, fences.declared(), entries, services);
     if (!Objects.equals(next, wanted)) {
       wanted = next;
       encodedFor = -1;

@@ -23,7 +23,12 @@ record Declared(
 
   static Declared of(ReplicaReport report, long delayNanos, boolean candidate) {
     return new Declared(
-        report, delayNanos, candidate, false, PromotionObstacle.Reason.NONE, Wish.NONE);
+        report,
+        delayNanos,
+        candidate,
+        /* lagging= */ false,
+        PromotionObstacle.Reason.NONE,
+        Wish.NONE);
   }
 
   /** See {@link ReplicaReport#afterReturn}. */

@@ -34,7 +34,7 @@ record Elections(
   Result of(Replica replica, Predicate<String> fit) {
     ServicePlan service = replica.service();
     if (service == null) {
-      return new Result(Election.YIELD, "", false);
+      return new Result(Election.YIELD, "", /* owned= */ false);
     }
     boolean owned = replica.ips().stream().anyMatch(ownership.owned()::contains);
     OwnershipReconciler.Delay delay = null;

@@ -127,7 +127,7 @@ final class KnownPeer {
   }
 
   /** Takes the message of an echo, and returns whether it confirms a demotion of this host. */
-  boolean noticed(long message) {
+  boolean recordNotice(long message) {
     boolean any = false;
     for (var each : entries.entrySet()) {
       ReplicaReport report = each.getValue().report();

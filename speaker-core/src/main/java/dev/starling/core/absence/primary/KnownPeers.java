@@ -55,9 +55,13 @@ final class KnownPeers {
     membersRevision = -1;
   }
 
+  /** Decodes the members' fields, for {@link #isAnyFieldSent}. */
+  void readFields() {
+    fields.update(members);
+  }
+
   /** Whether any member has a service with a primary, for which this host must then vote. */
   boolean isAnyFieldSent() {
-    fields.update(members);
     return !fields.byNode().isEmpty();
   }
 
@@ -114,7 +118,7 @@ final class KnownPeers {
     return probes.isHeartbeatLinkWitnessed()
         ? List.of()
         : linkChecks.addressesOf(node).values().stream()
-            .map(ip -> new ProbedCard(ip, false))
+            .map(ip -> new ProbedCard(ip, /* witnessed= */ false))
             .toList();
   }
 
@@ -132,9 +136,9 @@ final class KnownPeers {
   /**
    * Takes the message of a peer's echo, and returns the peer whose demotion it confirms, if any.
    */
-  Optional<String> noticed(long message) {
+  Optional<String> recordNotice(long message) {
     return peers.values().stream()
-        .filter(peer -> peer.noticed(message))
+        .filter(peer -> peer.recordNotice(message))
         .map(peer -> peer.node)
         .findFirst();
   }

@@ -56,7 +56,7 @@ final class Observer {
   Facts.Application application(Replica replica) {
     ServicePlan service = replica.service();
     if (service == null) {
-      return new Facts.Application(true, StandbyCheck.NONE, 0);
+      return new Facts.Application(/* healthy= */ true, StandbyCheck.NONE, /* lagNanos= */ 0);
     }
     String name = service.name();
     // Until its first result, a primary must not pass for dead, nor a standby for a good copy.

@@ -183,7 +183,7 @@ public final class Primaries implements ElectionPart, FieldSource {
       case PrimaryReport.Stored(long version) -> terms.stored(version, nowNanos);
       case PrimaryReport.EchoHeard echo -> {
         if (!echo.reply()) {
-          peers.noticed(echo.message()).ifPresent(peer -> demoted(peer, out));
+          peers.recordNotice(echo.message()).ifPresent(peer -> demoted(peer, out));
         }
       }
       case PrimaryReport.FenceEnded end -> {
@@ -218,6 +218,7 @@ public final class Primaries implements ElectionPart, FieldSource {
   @Override
   public void prepare(ElectionInputs next, long nowNanos, StepEffects out) {
     inputs = next;
+    peers.readFields();
     if (replicas.all().isEmpty() && !peers.isAnyFieldSent()) {
       return;
     }

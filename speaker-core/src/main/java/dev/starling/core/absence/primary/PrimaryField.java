@@ -44,11 +44,13 @@ public record PrimaryField(
     Map<ServiceIp, Integer> services) {
   /** Stands for the field of a member that has no service with a primary. */
   static final PrimaryField NONE =
-      new PrimaryField(false, false, List.of(), List.of(), Map.of(), Map.of());
+      new PrimaryField(
+          /* partial= */ false, /* fences= */ false, List.of(), List.of(), Map.of(), Map.of());
 
   /** The field of a speaker that has yet to decide anything. */
   static final PrimaryField UNKNOWN =
-      new PrimaryField(true, false, List.of(), List.of(), Map.of(), Map.of());
+      new PrimaryField(
+          /* partial= */ true, /* fences= */ false, List.of(), List.of(), Map.of(), Map.of());
 
   private static final long MILLI = 1_000_000;
 

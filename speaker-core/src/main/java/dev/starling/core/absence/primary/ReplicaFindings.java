@@ -67,7 +67,7 @@ final class ReplicaFindings {
     return pending;
   }
 
-  private boolean hasLasted(String key, long nanos, long nowNanos) {
+  private boolean recordCondition(String key, long nanos, long nowNanos) {
     long since = earlierNanos.getOrDefault(key, nowNanos);
     sinceNanos.put(key, since);
     pending |= nowNanos - since < nanos;
@@ -102,12 +102,12 @@ final class ReplicaFindings {
     if ((state.role() == Role.PROMOTING && state.commands().failures() > 0) || gaveUp) {
       found.add(promotionFailed(name));
     }
-    if (!unfit.isEmpty() && served && hasLasted("unfit " + name, PATIENCE_NANOS, nowNanos)) {
+    if (!unfit.isEmpty() && served && recordCondition("unfit " + name, PATIENCE_NANOS, nowNanos)) {
       found.add(standbyUnfit(name, unfit));
     }
     if (election.winner().equals(node) && !state.role().leads()) {
       Problem blocked = blocked(replica, name, unfit);
-      if (hasLasted("blocked " + name, facts.time().delayNanos() + MARGIN_NANOS, nowNanos)
+      if (recordCondition("blocked " + name, facts.time().delayNanos() + MARGIN_NANOS, nowNanos)
           && blocked != null) {
         found.add(blocked);
       }
@@ -225,7 +225,7 @@ final class ReplicaFindings {
   }
 
   void lacksWitness(long nowNanos) {
-    if (hasLasted("witness", PATIENCE_NANOS, nowNanos)) {
+    if (recordCondition("witness", PATIENCE_NANOS, nowNanos)) {
       found.add(
           ProblemCode.NO_TIEBREAKER.of(
               "This node has no witness that can break a tie, so it is not promoted when half of the nodes fail.",
@@ -234,7 +234,7 @@ final class ReplicaFindings {
   }
 
   void fenceDiffers(String peer, long nowNanos) {
-    if (hasLasted("fence " + peer, Delays.FILES_DIFFER_NANOS, nowNanos)) {
+    if (recordCondition("fence " + peer, Delays.FILES_DIFFER_NANOS, nowNanos)) {
       found.add(
           ProblemCode.SETTINGS_DIFFER.about(
               peer,
@@ -245,7 +245,7 @@ final class ReplicaFindings {
   }
 
   void cannotObserve(String peer, long nowNanos) {
-    if (hasLasted("peer " + peer, 2 * PATIENCE_NANOS, nowNanos)) {
+    if (recordCondition("peer " + peer, 2 * PATIENCE_NANOS, nowNanos)) {
       found.add(
           ProblemCode.NO_TIEBREAKER.about(
               peer,

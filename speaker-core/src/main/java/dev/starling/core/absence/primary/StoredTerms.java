@@ -23,7 +23,8 @@ final class StoredTerms {
 
   private static final long PATIENCE_MAX_NANOS = 60_000_000_000L;
 
-  private static final Memory DAMAGED = new Memory(Term.UNKNOWN, Term.UNKNOWN, 0, false, 0);
+  private static final Memory DAMAGED =
+      new Memory(Term.UNKNOWN, Term.UNKNOWN, /* copy= */ 0, /* sole= */ false, /* token= */ 0);
 
   /** The IPs of one service have equal memories, unless an edit has just joined them. */
   static final Comparator<Memory> AGE =

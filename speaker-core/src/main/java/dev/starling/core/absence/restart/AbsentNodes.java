@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -188,7 +189,7 @@ final class AbsentNodes {
             new Restart.Departure(
                 peer.node(),
                 MemberId.of(peer.node(), 0),
-                true,
+                /* planned= */ true,
                 millis,
                 peer.macs(),
                 peer.addresses(),
@@ -290,9 +291,9 @@ final class AbsentNodes {
   /**
    * Ends each grace that is over.
    *
-   * @param isDead tests whether the host of a node has stopped answering
+   * @param reviewProbes judges the probes of a node's host
    */
-  void update(Predicate<InGrace> isDead, boolean anyStalled, long nowNanos, StepEffects out) {
+  void update(Consumer<InGrace> reviewProbes, boolean anyStalled, long nowNanos, StepEffects out) {
     if (all().isEmpty()) {
       return;
     }
@@ -308,7 +309,8 @@ final class AbsentNodes {
         Grace.End.RETURNED,
         out);
     end(each -> Instants.hasCome(each.endNanos, nowNanos), Grace.End.EXPIRED, out);
-    end(isDead, Grace.End.HOST_SILENT, out);
+    all().forEach(reviewProbes);
+    end(each -> each.probes.isDead(), Grace.End.HOST_SILENT, out);
     for (InGrace each : all()) {
       if (each.declarations.ends(anyStalled || isDeclarationOwed(each), nowNanos)) {
         interrupt(it -> it.equals(each) && isDisputed(each), nowNanos, out);

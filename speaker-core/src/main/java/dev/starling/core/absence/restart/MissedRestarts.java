@@ -148,10 +148,11 @@ final class MissedRestarts {
         continue;
       }
       boolean joined = present.containsKey(each.departure.node());
-      long arrivalNanos =
-          isRunning(mergeEndNanos, nowNanos) && each.adopts(isDeclared(each.departure.node()))
-              ? mergeEndNanos
-              : each.arrivalNanos;
+      boolean justMerged = isRunning(mergeEndNanos, nowNanos);
+      if (justMerged) {
+        each.followReport(isDeclared(each.departure.node()));
+      }
+      long arrivalNanos = justMerged && each.isReportAdopted() ? mergeEndNanos : each.arrivalNanos;
       if (joined || isRunning(arrivalNanos, nowNanos)) {
         followOwners();
         if (!each.ips().isEmpty()) {

@@ -29,7 +29,12 @@ record RestartField(
     boolean restarting,
     boolean resuming,
     SortedMap<Long, List<ServiceIp>> absent) {
-  static final RestartField NONE = new RestartField(0, false, false, Collections.emptySortedMap());
+  static final RestartField NONE =
+      new RestartField(
+          /* graceMillis= */ 0,
+          /* restarting= */ false,
+          /* resuming= */ false,
+          Collections.emptySortedMap());
 
   /** An address must not live longer than 300 s, or it looks like the operator's. */
   static final int GRACE_MILLIS_MAX = 240_000;

@@ -228,7 +228,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     absent.locate(linkChecks::addressesOf);
     absent.update(
         each ->
-            each.probes.isDead(
+            each.probes.review(
                 this::witnessesOn,
                 cutOff,
                 missLimit,
@@ -253,7 +253,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
   private KernelProbes.Witnesses witnessesOn(String link) {
     LinkEvidence known = linkChecks.evidence().get(link);
     return known == null
-        ? new KernelProbes.Witnesses(List.of(), false)
+        ? new KernelProbes.Witnesses(List.of(), /* answer= */ false)
         : new KernelProbes.Witnesses(known.witnesses(), known.reach() == Reach.WITNESS);
   }
 

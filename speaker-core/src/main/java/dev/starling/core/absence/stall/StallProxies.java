@@ -88,7 +88,7 @@ final class StallProxies {
 
   /** {@code sparse} says that not all members observe one another. */
   void update(Assignment assignment, ElectionInputs now, boolean sparse, long nowNanos) {
-    boolean proxiesUnique = now.quorum().silence(true) == null && !sparse;
+    boolean proxiesUnique = now.quorum().silence(/* unique= */ true) == null && !sparse;
     var next =
         new Input(
             assignment.election(),

@@ -22,6 +22,7 @@ final class DeadHostCheck {
   private List<ServiceIp> probed = List.of();
   private long probedNanos;
   private boolean answered;
+  private boolean hostIsDead;
 
   /** Whether the witness counted in the last call, and so has done so until this one. */
   private boolean witnessCounted;
@@ -39,11 +40,11 @@ final class DeadHostCheck {
   }
 
   /**
-   * Returns whether the host is dead, and otherwise probes the witness when that is due.
+   * Judges the host, and probes the witness when that is due.
    *
    * @param cutOff whether this speaker reaches no neighbour at all
    */
-  boolean isHostDead(
+  void review(
       String link,
       HostMonitor monitor,
       KernelProbes.Witnesses witnesses,
@@ -68,12 +69,17 @@ final class DeadHostCheck {
     }
     doubtful = answered ? doubtful : monitor.unanswered();
     if (!monitor.isSilent(answered ? Math.max(limit, doubtful + MISSES) : limit, nowNanos)) {
-      return false;
+      hostIsDead = false;
+      return;
     }
-    boolean dead = answered || !witnessed;
-    if (!dead) {
+    hostIsDead = answered || !witnessed;
+    if (!hostIsDead) {
       monitor.resetMisses();
     }
-    return dead;
+  }
+
+  /** Returns the verdict of the last {@link #review}. */
+  boolean isHostDead() {
+    return hostIsDead;
   }
 }

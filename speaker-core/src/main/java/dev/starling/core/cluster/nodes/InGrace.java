@@ -53,7 +53,7 @@ public final class InGrace implements Restart {
   private List<ServiceIp> declared;
 
   public InGrace(Departure departure, Set<MemberId> peersAtDeparture, long nowNanos) {
-    this(departure, peersAtDeparture, false, nowNanos);
+    this(departure, peersAtDeparture, /* restored= */ false, nowNanos);
   }
 
   private InGrace(
@@ -67,7 +67,7 @@ public final class InGrace implements Restart {
 
   /** Returns a grace from the restart file. */
   public static InGrace restored(Departure departure, long nowNanos) {
-    return new InGrace(departure, Set.of(), true, nowNanos);
+    return new InGrace(departure, Set.of(), /* restored= */ true, nowNanos);
   }
 
   public Departure departure() {

@@ -25,6 +25,8 @@ public final class KernelProbes {
   /** Replaces the links if this speaker would take over only IPs that a provider routes. */
   private final EchoMonitor echo = new EchoMonitor();
 
+  private boolean dead;
+
   KernelProbes() {}
 
   /**
@@ -71,12 +73,12 @@ public final class KernelProbes {
   }
 
   /**
-   * Returns whether the host is dead, and otherwise probes the witnesses where that is due.
+   * Judges the host for {@link #isDead}, and probes the witnesses where that is due.
    *
    * @param cutOff whether this speaker reaches no neighbour at all
    * @param misses how many unanswered probes on a link mean a dead host
    */
-  public boolean isDead(
+  public void review(
       Function<String, Witnesses> witnesses,
       boolean cutOff,
       int misses,
@@ -86,14 +88,17 @@ public final class KernelProbes {
     if (cutOff) {
       echo.resetMisses();
     }
-    boolean dead = echo.isSilent(timeoutNanos);
+    dead = echo.isSilent(timeoutNanos);
     for (var each : links.entrySet()) {
       String link = each.getKey();
       OnLink on = each.getValue();
-      dead |=
-          on.check.isHostDead(
-              link, on.monitor, witnesses.apply(link), cutOff, misses, nowNanos, out);
+      on.check.review(link, on.monitor, witnesses.apply(link), cutOff, misses, nowNanos, out);
+      dead |= on.check.isHostDead();
     }
+  }
+
+  /** Whether the last {@link #review} has found the host dead on any link, or by echo. */
+  public boolean isDead() {
     return dead;
   }
 

@@ -41,12 +41,16 @@ public final class MissedGrace implements Restart {
   }
 
   /** A withdrawal is final, or two speakers would pass the report back and forth. */
-  public boolean adopts(boolean reported) {
+  public void followReport(boolean reported) {
     if (report == Report.NONE && reported) {
       report = Report.ADOPTED;
     } else if (report == Report.ADOPTED && !reported) {
       report = Report.WITHDRAWN;
     }
+  }
+
+  /** Whether this speaker waits for the node on a peer's word. */
+  public boolean isReportAdopted() {
     return report == Report.ADOPTED;
   }
 

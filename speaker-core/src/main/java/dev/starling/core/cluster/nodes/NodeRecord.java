@@ -40,7 +40,7 @@ public final class NodeRecord {
   }
 
   /** Records a hello from outside the view, and returns whether it is the first for a while. */
-  public boolean heardOutside(long nowNanos) {
+  public boolean recordHello(long nowNanos) {
     boolean first =
         heardOutsideNanos == Instants.NEVER || nowNanos - heardOutsideNanos > Delays.REJOIN_NANOS;
     heardOutsideNanos = nowNanos;

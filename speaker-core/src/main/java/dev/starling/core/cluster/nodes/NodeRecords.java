@@ -84,7 +84,7 @@ public final class NodeRecords implements Part {
     on.change(Event.PortClosed.class, (it, _, _) -> speaker(it.member()).endSilence());
     on.change(Event.Suspected.class, (it, _, _) -> suspected(it.member()));
     on.change(Event.Unsuspected.class, (it, _, _) -> speaker(it.member()).suspected = false);
-    on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && answeredFrom(it.mac()));
+    on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && recordAnswerFrom(it.mac()));
   }
 
   /**
@@ -105,7 +105,7 @@ public final class NodeRecords implements Part {
   }
 
   /** Returns whether the MAC address is that of a silent member. */
-  private boolean answeredFrom(String mac) {
+  private boolean recordAnswerFrom(String mac) {
     MemberId member = members.memberWithMac(mac);
     if (member == null) {
       return false;

@@ -152,7 +152,10 @@ final class Rounds {
     changed |= verdicts.expire(nowNanos);
     changed |= proxy.expire(nowNanos);
     changed |= network.expire(nowNanos);
-    if (!plan.enabled() || partners.all(nowNanos).isEmpty()) {
+    if (plan.enabled()) {
+      partners.update(nowNanos);
+    }
+    if (!plan.enabled() || partners.all().isEmpty()) {
       // Nothing waits for a probe that no member can send.
       changed |= !verdicts.pending.isEmpty();
       verdicts.pending.clear();
@@ -307,8 +310,12 @@ final class Rounds {
       round.ports().forEach(it -> watch(it, result.ports().get(it), nowNanos));
       return true;
     }
-    if (!round.ports().isEmpty() && partners.report(round, result, nowNanos)) {
-      return false;
+    if (!round.ports().isEmpty()) {
+      if (partners.isOutOfReach(round.partner(), result)) {
+        partners.passOver(round.partner(), nowNanos);
+        return false;
+      }
+      partners.record(round, result);
     }
     if (testsNetwork) {
       network.sampled(result.ports(), nowNanos);

@@ -166,8 +166,11 @@ public final class ServiceProbes implements RoutinePart {
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    hasPartner =
-        plan != null && plan.probes().enabled() && !rounds.partners.all(nowNanos).isEmpty();
+    boolean enabled = plan != null && plan.probes().enabled();
+    if (enabled) {
+      rounds.partners.update(nowNanos);
+    }
+    hasPartner = enabled && !rounds.partners.all().isEmpty();
     if (start == Start.JOINING && local.isCandidate()) {
       start = Start.OVER;
     } else if (start == Start.JOINING && hasPartner && local.members().isEstablished()) {
@@ -188,7 +191,7 @@ public final class ServiceProbes implements RoutinePart {
       endProof(nowNanos);
     } else if (start == Start.PROVING
         && (Instants.hasCome(startEndNanos(), nowNanos)
-            || rounds.partners.all(nowNanos).stream()
+            || rounds.partners.all().stream()
                 .allMatch(it -> local.members().descriptionOf(it).draining()))) {
       start = endStart(nowNanos);
     }

@@ -35,7 +35,14 @@ public final class WhatIf {
     int members = facts.size();
     quorum =
         new QuorumStatus(
-            members, members, snapshot.expected().size(), true, false, false, false, false);
+            members,
+            members,
+            snapshot.expected().size(),
+            /* witnessed= */ true,
+            /* largerHeard= */ false,
+            /* young= */ false,
+            /* fresh= */ false,
+            /* ackOverdue= */ false);
   }
 
   private static NodeFacts draining(NodeFacts now) {

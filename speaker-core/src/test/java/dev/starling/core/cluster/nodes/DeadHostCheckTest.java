@@ -48,7 +48,8 @@ class DeadHostCheckTest {
     for (int probes = 0; probes < 200; probes++) {
       long now = probes * Delays.PROBE_GAP_NANOS;
       var out = new StepEffects();
-      if (check.isHostDead("eth0", monitor, evidence, false, MISSES, now, out)) {
+      check.review("eth0", monitor, evidence, /* cutOff= */ false, MISSES, now, out);
+      if (check.isHostDead()) {
         return probes;
       }
       if (witnessAnswers && out.all().contains(new Effect.ProbeLink("eth0", GATEWAY, null))) {

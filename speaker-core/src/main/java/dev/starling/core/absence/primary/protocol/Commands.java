@@ -10,7 +10,8 @@ import dev.starling.core.step.time.Instants;
  * @param undemoted whether the last {@code onRelease} has failed
  */
 public record Commands(Command running, int failures, long waitNanos, boolean undemoted) {
-  static final Commands IDLE = new Commands(Command.NONE, 0, 0, false);
+  static final Commands IDLE =
+      new Commands(Command.NONE, /* failures= */ 0, /* waitNanos= */ 0, /* undemoted= */ false);
 
   /** After this many failed promotions another host gets its turn. */
   private static final int ATTEMPTS = 3;
@@ -72,10 +73,12 @@ public record Commands(Command running, int failures, long waitNanos, boolean un
   }
 
   Commands demoted() {
-    return hasGivenUp() ? new Commands(Command.NONE, failures, GIVEN_UP_NANOS, false) : IDLE;
+    return hasGivenUp()
+        ? new Commands(Command.NONE, failures, GIVEN_UP_NANOS, /* undemoted= */ false)
+        : IDLE;
   }
 
   Commands demotionFailed() {
-    return new Commands(Command.NONE, failures, DEMOTION_PAUSE_NANOS, true);
+    return new Commands(Command.NONE, failures, DEMOTION_PAUSE_NANOS, /* undemoted= */ true);
   }
 }

@@ -26,7 +26,13 @@ public record Decision(
     ReplicaReport report =
         ReplicaReport.of(state.role(), state.memory().served(), /* leaving= */ false);
     return new Decision(
-        state, report, Command.NONE, PromotionObstacle.NONE, false, List.of(), List.of());
+        state,
+        report,
+        Command.NONE,
+        PromotionObstacle.NONE,
+        /* backed= */ false,
+        List.of(),
+        List.of());
   }
 
   /**

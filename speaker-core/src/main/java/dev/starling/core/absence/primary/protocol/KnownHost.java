@@ -48,7 +48,8 @@ public record KnownHost(
    * @param hearsUs whether its host answers our probes now, so that its speaker hears them too
    */
   public record Silence(long hostNanos, long speakerNanos, boolean hearsUs) {
-    public static final Silence NONE = new Silence(0, 0, false);
+    public static final Silence NONE =
+        new Silence(/* hostNanos= */ 0, /* speakerNanos= */ 0, /* hearsUs= */ false);
   }
 
   public boolean isMember() {

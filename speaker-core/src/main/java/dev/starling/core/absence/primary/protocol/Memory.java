@@ -13,7 +13,8 @@ package dev.starling.core.absence.primary.protocol;
  */
 public record Memory(Term promised, Term served, long copy, boolean sole, long token) {
   /** The memory of a host that has never seen the service. */
-  public static final Memory NONE = new Memory(Term.NONE, Term.NONE, 0, false, 0);
+  public static final Memory NONE =
+      new Memory(Term.NONE, Term.NONE, /* copy= */ 0, /* sole= */ false, /* token= */ 0);
 
   public Memory withToken(long next) {
     return new Memory(promised, served, copy, sole, next);

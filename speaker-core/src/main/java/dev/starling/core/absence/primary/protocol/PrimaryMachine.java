@@ -267,7 +267,7 @@ public final class PrimaryMachine {
     Facts.Application application = facts.application();
     boolean excused = facts.self().forced() || unproven != null;
     if (application.standbyCheck() != StandbyCheck.FAILING || excused) {
-      lag = new State.Lag(0, false);
+      lag = new State.Lag(/* failingNanos= */ 0, /* behind= */ false);
     } else {
       long limitNanos =
           Math.max(Math.max(LAG_MIN_NANOS, facts.time().delayNanos()), application.lagNanos());

@@ -29,7 +29,7 @@ public record ReplicaReport(
     boolean resumes,
     boolean leaving) {
   /** The report of a member that does not know the service. */
-  public static final ReplicaReport NONE = of(Role.STANDBY, Term.NONE, false);
+  public static final ReplicaReport NONE = of(Role.STANDBY, Term.NONE, /* leaving= */ false);
 
   /**
    * A host's promise to a bidder.
@@ -38,13 +38,24 @@ public record ReplicaReport(
    * @param stored whether the term is on the voter's disk
    */
   public record Vote(Term term, long token, boolean stored) {
-    public static final Vote NONE = new Vote(Term.NONE, 0, false);
+    public static final Vote NONE = new Vote(Term.NONE, /* token= */ 0, /* stored= */ false);
   }
 
   /** Returns the report of a healthy host that takes no part in the vote. */
   public static ReplicaReport of(Role role, Term served, boolean leaving) {
     return new ReplicaReport(
-        role, Fitness.FIT, false, Term.NONE, 0, Vote.NONE, served, 0, false, true, false, leaving);
+        role,
+        Fitness.FIT,
+        /* chosen= */ false,
+        Term.NONE,
+        /* token= */ 0,
+        Vote.NONE,
+        served,
+        /* copy= */ 0,
+        /* sole= */ false,
+        /* healthy= */ true,
+        /* resumes= */ false,
+        leaving);
   }
 
   /**
@@ -54,7 +65,18 @@ public record ReplicaReport(
    */
   public ReplicaReport afterReturn() {
     return new ReplicaReport(
-        role, fitness, chosen, bid, token, vote, served, copy, sole, healthy, resumes, false);
+        role,
+        fitness,
+        chosen,
+        bid,
+        token,
+        vote,
+        served,
+        copy,
+        sole,
+        healthy,
+        resumes,
+        /* leaving= */ false);
   }
 
   public boolean bids() {

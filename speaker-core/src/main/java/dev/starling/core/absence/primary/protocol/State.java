@@ -71,7 +71,7 @@ public record State(
         watching ? Watch.KEPT : Watch.LOST,
         inherits ? 1 : 0,
         stored.served().isHeldBy(host),
-        new Lag(0, true),
+        new Lag(/* failingNanos= */ 0, /* behind= */ true),
         Commands.IDLE.waiting(inherits ? 0 : START_NANOS));
   }
 }
