@@ -27,13 +27,46 @@ import java.util.function.ToLongFunction;
  * view. In a view outside the chain the member's lease is not extended.
  */
 
-/** A member that has left the view, and may still have a valid lease for a unique IP. */
+/**
+ * A member that has left the view, and may still answer for a unique IP. It tells {@link
+ * UniqueGuard} when that has certainly ended.
+ *
+ * <p>Suppose that a partition cuts the owner n1 off together with its four <i>observers</i>, the
+ * members that watch its heartbeats. The majority evicts n1, but the observers still renew its
+ * lease, so n1 goes on answering. If n2 claimed the IP at once, two hosts would answer for it. If
+ * n2 always waited for the longest possible lease, each power cut would cost more than a second.
+ * This class therefore computes the earliest safe time. {@code
+ * LargeClusterSimTest.theMajorityTakesOverFromAnOwnerThatIsCutOffWithItsObservers} and {@code
+ * LargeClusterSimTest.aPowerCutCostsOneTimeout} show both cases.
+ *
+ * <p><b>Why {@link #endNanos} is safe.</b> A member answers for a unique IP only while it has both
+ * its quorum lease and the lease from its observers, so it stops when the first of them ends.
+ *
+ * <p>The quorum lease has ended {@code QuorumDemand.TIMEOUTS} after a quorum confirmed the view
+ * without the member ({@code detect.QuorumLease}). That covers a partition that keeps the member
+ * with its observers.
+ *
+ * <p>The observers' lease has ended one timeout after a quorum of the member's observers last heard
+ * it, if they never renew it ({@code detect.Lease}). An observer that has installed the view
+ * without the member never does. The member may be in any view of this speaker's {@link ViewChain}
+ * since the last one that it confirmed, so the condition must be true for its observers in each of
+ * those views. A new observer grants a lease in advance for less than a timeout, hence one more
+ * timeout for each such view. In a view outside the chain the member's lease is not extended.
+ */
 final class DepartedMember {
   final MemberId member;
+
+  /** The first view without the member. */
   final ViewChain.Link without;
+
+  /** The views in which the member may still believe itself to be, newest first. */
   private final List<ViewChain.Link> possible = new ArrayList<>();
+
   private final long timeoutNanos;
+
+  /** Whether {@link #possible} is complete. If not, only the end of the quorum lease is known. */
   private boolean traced;
+
   private long quorumEndsNanos = NEVER;
 
   /**
@@ -46,8 +79,8 @@ final class DepartedMember {
     for (int i = links.size() - 2; i >= 0 && !traced; i--) {
       ViewChain.Link link = links.get(i);
       if (!link.view.members().contains(member)) {
-        // The member joined after this view. Before that it had no lease, or an earlier Departure
-        // covers that lease.
+        // The member joined after this view. Before that it had no lease, or an earlier
+        // DepartedMember covers that lease.
         traced = true;
       } else {
         possible.add(link);

@@ -12,8 +12,18 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles descriptions and their acknowledgements. A broken path between two members changes no
- * view, so an unacknowledged description is also relayed through a third member.
+ * Carries descriptions and their acknowledgements between the members, also around a broken path.
+ *
+ * <p>A <i>description</i> is what a speaker declares about itself, such as its usable links, and
+ * all members elect from these. Suppose that only the path between n1 and n2 breaks. n3 still hears
+ * both, so the view stays. If n1 then loses a link or drains, n2 never learns of it, and the two
+ * elect different owners: an IP has two owners or none. So a receiver acknowledges each
+ * description, and n1 repeats an unacknowledged one both directly and through n3. The
+ * acknowledgement returns the same way. See {@code DescriptionExchangeTest}.
+ *
+ * <p>The class also attaches the <i>extension fields</i>, which other parts add to a description.
+ * It leaves them out while a member may be too old to read them, because that member would reject
+ * the whole message.
  */
 public final class DescriptionExchange {
   /** When more members are silent, they are late, and repetitions to all would make them later. */
@@ -22,7 +32,10 @@ public final class DescriptionExchange {
   private final MemberId self;
   private final MemberTable memberTable;
   private final LocalMemberState own;
+
+  /** Counts the repetitions, so that each tries another relay; the first may be cut off too. */
   private int relayTurn;
+
   private SortedMap<Integer, List<Byte>> sentFields = Collections.emptySortedMap();
   private long sentSequence = -1;
 

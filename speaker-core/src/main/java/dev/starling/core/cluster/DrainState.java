@@ -6,9 +6,21 @@ import dev.starling.core.Note;
 import dev.starling.core.step.time.Instants;
 import java.util.List;
 
-/** Tracks a drain, and decides when a terminating speaker leaves the group. */
+/**
+ * Follows this speaker's <i>drain</i>, in which it hands its IPs to other nodes, and decides when a
+ * speaker that must end leaves the group.
+ *
+ * <p>Suppose that n1 is told to stop. If it left at once, its IPs would be unanswered until n2 had
+ * claimed them. So n1 first describes itself as draining, and leaves only after the handover
+ * ({@link #handedOver}). It then lingers for 0.1 s. In a pair, n2 is about to be alone, and a lone
+ * speaker may serve only while its witness (usually the router) answers; the lingering gives n2
+ * time for that probe.
+ *
+ * <p>A drain that the settings or the operator ask for is the same without the leaving, and may be
+ * cancelled. A final drain cannot. See {@code DrainStateTest} and {@code SpeakerDrainTest}.
+ */
 public final class DrainState {
-  /** The reason of a speaker that stands aside. */
+  /** The reason of a speaker that drains because a member's release may elect by other rules. */
   public static final String MEMBER_TOO_OLD = "a member is too old";
 
   /**
@@ -17,7 +29,9 @@ public final class DrainState {
    */
   private static final long LINGER_NANOS = 100_000_000L;
 
+  /** Why the speaker drains; empty if it does not. */
   private String reason = "";
+
   private boolean leaving;
   private boolean drained;
   private boolean left;

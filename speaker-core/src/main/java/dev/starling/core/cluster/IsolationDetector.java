@@ -19,8 +19,29 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a speaker that is alone has lost its peers or is itself cut off. It uses the
- * lease, the witnesses of its links, other neighbours, and a last hello to the missing members.
+ * Decides whether a speaker that is alone has lost its peers, or is itself cut off.
+ *
+ * <p>In a pair, n2 stops hearing n1. Either n1 has died, and n2 must take its IPs, or n2's own
+ * switch port has failed, and n1 serves on. Heartbeats cannot tell the two apart. If n2 always
+ * claimed, it would run {@code onClaim} beside a healthy owner, and fight over the IPs when its
+ * port returns. If it never claimed, a pair would have no failover. So n2 may claim ({@link
+ * #mayClaimAlone}) only after two tests:
+ *
+ * <ol>
+ *   <li>A <i>witness</i> answers: a host outside the group, usually the router ({@link
+ *       WitnessMonitor}). If it is silent, another neighbour's reply allows provisional claims
+ *       ({@link NeighbourMonitor}).
+ *   <li>n2 has sent a <i>hello</i> to the missing members, and has waited a round of probes for a
+ *       reply. A member that was evicted by mistake answers in that time.
+ * </ol>
+ *
+ * <p>Two rules keep these tests from costing an outage. A survivor keeps the IPs that it already
+ * had while the tests run ({@link #keepsOwnIps}). And after a peer's drain, its last message
+ * replaces the witness ({@link #peersDrained}).
+ *
+ * <p>Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
+ * too busy to read a reply. See {@code IsolationDetectorTest}, {@code SurvivorSimTest}, {@code
+ * LoneSpeakerSimTest} and the script {@code old-witness-of-a-slow-standby}.
  */
 public final class IsolationDetector {
   /** How long a speaker of a pair probes its witness after it has suspected its peer. */
@@ -53,12 +74,21 @@ public final class IsolationDetector {
   private long suspicionUntilNanos = NEVER;
   private long helloEndsNanos = NEVER;
   private boolean helloWaitIsOver;
+
+  /** Whether the leavers have drained or restart, so that no reply to the hello is awaited. */
   private boolean peersLeftOrderly;
+
   private boolean hasUnverifiedLinks;
   private final SortedSet<String> unverified = new TreeSet<>();
+
+  /** Whether the next {@link #update} is to fill {@link #provenByLeave}. */
   private boolean leaveHeard;
+
   private boolean lacksWitness;
+
+  /** Since when the speaker has needed a witness and had none; NEVER otherwise. */
   private long unansweredNanos = NEVER;
+
   private boolean cutOff;
 
   /**
@@ -105,7 +135,8 @@ public final class IsolationDetector {
 
   /**
    * Discards the witness's replies from before a peer fell silent, also those that are still
-   * unread. They do not show which of the two is cut off.
+   * unread. They do not show which of the two is cut off. If n2's port has died, a reply from just
+   * before that would let n2 take n1 for dead.
    */
   public void discardRepliesUntil(long nanos, long nowNanos) {
     witness.discardUntil(nanos, nowNanos);
@@ -166,7 +197,11 @@ public final class IsolationDetector {
     return lacksWitness;
   }
 
-  /** Returns the links on which this speaker must be silent, while it may claim on others. */
+  /**
+   * Returns the links on which this speaker must be silent, while it may claim on others. Suppose
+   * that n2 loses eth0, whose witness falls silent, and still has eth1, which has no witness. n1
+   * may serve on eth0, so n2 claims on eth1 only.
+   */
   public SortedSet<String> unverifiedLinks() {
     return unverified;
   }

@@ -2,7 +2,15 @@ package dev.starling.core.cluster;
 
 import dev.starling.membership.MembershipStatus;
 
-/** Decides whether a key rotation is complete, so that the next one may start. */
+/**
+ * Decides whether a rotation of the cluster's key is complete, so that the next one may start.
+ *
+ * <p>Speakers encrypt their messages with a shared key, which an automatic rotation replaces.
+ * Suppose that n3 is cut off during one rotation, and a second one follows at once. n3 may then
+ * have no key in common with n1 and n2, and cannot rejoin them. So the daemon asks this class
+ * before it rotates again. A node that has been silent for an hour no longer counts, or one dead
+ * node would stop all rotations. See {@code KeyConvergenceTest}.
+ */
 public final class KeyConvergence {
   private static final long LONG_GONE_MILLIS = 3_600_000;
 

@@ -15,13 +15,23 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * This speaker's description, and the part of it that is in effect.
+ * This speaker's <i>description</i>, which it broadcasts and all members elect by, and the part of
+ * it that is in effect in its own election.
  *
- * <p>Peers apply a description when it arrives, and acknowledge it. This speaker applies a loss,
- * such as a failed link, at once, before it broadcasts the change. It applies a gain, such as a
- * restored link, only after all peers have acknowledged, so the old owner stops before the new one
- * starts. A drain is make-before-break: this speaker answers until its successors have taken over.
- * Both waits have a deadline.
+ * <p>Suppose that n1's link returns, and n1 would win an IP that n2 serves. If n1 claimed it at
+ * once, both would answer until n2 had read n1's description. So the order depends on the change:
+ *
+ * <ul>
+ *   <li>A <i>loss</i>, such as a failed link, takes effect here at once, before the broadcast. The
+ *       old owner thus stops before a peer starts.
+ *   <li>A <i>gain</i>, such as a restored link, takes effect only after all peers have acknowledged
+ *       it. A peer releases its IPs before it acknowledges.
+ *   <li>A <i>drain</i> is make-before-break: this speaker answers until its successors have
+ *       acknowledged, so that planned work leaves no gap.
+ * </ul>
+ *
+ * <p>Both waits have a deadline, or one deaf peer would keep an IP without an owner. See {@code
+ * LocalMemberStateTest}.
  */
 public final class LocalMemberState {
 
@@ -38,7 +48,10 @@ public final class LocalMemberState {
   private Description wanted = Description.UNKNOWN;
   private Description effective = Description.UNKNOWN;
   private long sequence;
+
+  /** When the wanted description takes effect without the missing acknowledgements. */
   private long barrierNanos = NEVER;
+
   private long repeatNanos = NEVER;
   private int repeats;
   private int missedAcks;
@@ -143,7 +156,10 @@ public final class LocalMemberState {
     }
   }
 
-  /** Makes this speaker unsettled in its own election until its description takes effect again. */
+  /**
+   * Makes this speaker unsettled in its own election until its description takes effect again.
+   * After a lost merge it must not claim before the other side has heard of it.
+   */
   public void startOver() {
     effective = effective.withSettled(false);
   }

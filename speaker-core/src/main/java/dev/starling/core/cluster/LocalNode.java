@@ -2,7 +2,18 @@ package dev.starling.core.cluster;
 
 import dev.starling.membership.MemberId;
 
-/** This speaker's membership state, which most parts of the core read and a few update. */
+/**
+ * This speaker's membership state, as one argument for the parts of the core. Most parts read it,
+ * and a few update it. It has no rules of its own; {@link #start} builds the pieces so that they
+ * share one member table.
+ *
+ * @param members the view, and what the peers have declared
+ * @param own what this speaker declares
+ * @param exchange sends and receives those declarations
+ * @param settling whether this speaker knows enough to claim IPs
+ * @param drain whether it hands its IPs over
+ * @param isolation whether it is cut off, if it is alone
+ */
 public record LocalNode(
     MemberTable members,
     LocalMemberState own,

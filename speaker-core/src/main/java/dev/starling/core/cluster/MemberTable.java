@@ -14,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +26,27 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the current view, their node names, and the last description that each one sent.
+ * The members of the current view, their node names, and the last <i>description</i> that each one
+ * sent: whether it has settled or drains, its links, and its extension fields.
+ *
+ * <p>Each speaker elects the owners for itself, from {@link #facts}. The speakers agree only if
+ * their tables agree, but views and descriptions arrive in any order. This class has the rules that
+ * make the order harmless:
+ *
+ * <ul>
+ *   <li>n3's description may arrive before the view that admits n3. It is stored, or n3 would count
+ *       as unsettled here until it repeats it.
+ *   <li>A repeated or relayed description may overtake a later one. Only a higher sequence number
+ *       replaces the stored one.
+ *   <li>After a partition, what n3 said before it is out of date, as n3 may have lost a link or
+ *       drained since. A merge therefore discards the other group's descriptions, also those that
+ *       arrive late ({@link #install}).
+ *   <li>A restarted speaker may join before a view has dropped its predecessor, so a node may have
+ *       two members. The younger one counts.
+ * </ul>
+ *
+ * <p>Without these rules two speakers would elect different owners for one IP. See {@code
+ * MemberTableTest}. {@code NodeRecords} has what must outlast a view.
  */
 public final class MemberTable {
   /** The most descriptions that are kept of speakers that are not in the view yet. */
@@ -47,10 +66,20 @@ public final class MemberTable {
 
   private final MemberId self;
   private final String selfNode;
+
+  /**
+   * The expected nodes and this one, by the hash of the name, which is all that a member's ID has.
+   */
   private final SortedMap<Long, String> nodes = new TreeMap<>();
+
   private final SortedMap<MemberId, PeerMessage.Described> descriptions = new TreeMap<>();
+
+  /** For each member that a merge has brought, that view's number. Older descriptions are void. */
   private final SortedMap<MemberId, Long> mergeSequences = new TreeMap<>();
+
+  /** The views that have ended, newest first. A late hello from one is no sign of another group. */
   private final Deque<ViewId> pastViews = new ArrayDeque<>();
+
   private final SortedMap<MemberId, SortedMap<Integer, List<Byte>>> fields = new TreeMap<>();
 
   /** The last speaker of each expected node that has described itself, in any view. */
@@ -77,6 +106,9 @@ public final class MemberTable {
     return revision;
   }
 
+  /**
+   * Sets the nodes of the plan. A member on any other node counts for no quorum, and owns no IP.
+   */
   public void expect(SortedSet<String> expected) {
     revision++;
     fieldsRevision++;
@@ -207,6 +239,7 @@ public final class MemberTable {
     return last != null && last.view().equals(id);
   }
 
+  /** Whether each of these nodes has a member. */
   public boolean covers(SortedSet<String> expected) {
     return members().stream().map(this::nameOf).toList().containsAll(expected);
   }
@@ -223,8 +256,9 @@ public final class MemberTable {
     boolean lost = false;
     boolean partial = next.isMerge() && !next.members().containsAll(members());
     if (next.isMerge()) {
-      List<MemberId> staying = stayingGroup(next);
-      lost = !staying.contains(self) || (partial && leavesOwnGroupBehind(next));
+      var merge = new Merge(members(), next);
+      List<MemberId> staying = merge.stayingGroup();
+      lost = !staying.contains(self) || (partial && merge.leavesOwnGroupBehind(nodes.keySet()));
       for (MemberId member : next.members()) {
         if (lost || !staying.contains(member)) {
           mergeSequences.put(member, next.id().sequence());
@@ -268,26 +302,6 @@ public final class MemberTable {
   /** Returns the table as it was just before the current view, with the members that have left. */
   public MemberTable previous() {
     return Objects.requireNonNull(previous, "no view is installed");
-  }
-
-  /** Whether the new view lacks at least half of the old one's members, and has no quorum. */
-  private boolean leavesOwnGroupBehind(View next) {
-    long retained = members().stream().filter(next.members()::contains).count();
-    long expected = next.members().stream().filter(member -> nodeOf(member) != null).count();
-    return 2 * retained <= members().size() && 2 * expected <= nodes.size();
-  }
-
-  /*
-   * Returns the subgroup of a merge that keeps its IPs: the largest. A tie goes to the lower
-   * coordinator, as in MergeHoldDown.
-   */
-  private static List<MemberId> stayingGroup(View merged) {
-    return merged.subgroups().stream()
-        .filter(group -> !group.isEmpty())
-        .min(
-            Comparator.comparingInt((List<MemberId> group) -> -group.size())
-                .thenComparing(List::getFirst))
-        .orElse(List.of());
   }
 
   /**
@@ -437,11 +451,15 @@ public final class MemberTable {
     return last != null && last.sequence() == sequence && members().contains(member);
   }
 
+  /**
+   * Returns the member's last description; until one arrives, that of a speaker that owns nothing.
+   */
   public Description descriptionOf(MemberId member) {
     PeerMessage.Described last = descriptions.get(member);
     return last == null ? Description.UNKNOWN : last.description();
   }
 
+  /** Whether a description of the member is stored. */
   public boolean knows(MemberId member) {
     return descriptions.containsKey(member);
   }

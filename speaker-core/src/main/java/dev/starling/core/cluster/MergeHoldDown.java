@@ -5,10 +5,18 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 
 /**
- * Makes this side of a healing partition give way while it hears a larger group: it claims no IP,
- * and releases those that the other side answers for. The hold-down lasts while that group is
- * heard, because a merge is slow under CPU starvation, but 30 s at most. It starts again if the
- * group is heard after a gap.
+ * Makes the smaller side of a healing partition give way until the views have merged.
+ *
+ * <p>Suppose that n3 was cut off from n1 and n2, and each side serves the IPs to its own clients.
+ * When the network heals, both sides answer on one segment, and the merge may take seconds under
+ * CPU starvation. So as soon as n3 hears a speaker of a larger group, the <i>hold-down</i> begins:
+ * n3 claims no IP, and releases those that the other side answers for. Without it, clients would
+ * get two MAC addresses for one IP until the merge. Of two equal groups, the one with the lower
+ * coordinator counts as larger, so that they never both yield. A side with a quorum never yields.
+ *
+ * <p>The hold-down lasts while the larger group is heard, but 30 s at most, because the merge may
+ * never come. It starts again if the group is heard after a gap. See {@code MergeHoldDownTest} and
+ * {@code ClusterSimTest.aClaimJustAsAPartitionHealsYieldsToTheLargerGroup}.
  */
 public final class MergeHoldDown {
   /** How long the hold-down lasts after the larger group was last heard. */

@@ -23,8 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for another machine that answers on each link whose witness is silent, and derives the
- * {@link WeakEvidence}. Only a reply counts, because a broadcast proves one direction. A search
- * advances with each <i>round</i> of witness probes, so a pause of this process is no silence.
+ * {@link WeakEvidence}.
+ *
+ * <p>A speaker that is alone may serve only while its <i>witness</i>, usually the router, shows
+ * that its link works. Suppose that n1 and the router fail together. The standby n2 then hears
+ * neither, and without this class it would stay silent, although the clients on its segment could
+ * reach it. So n2 probes machines that it has seen on the link. If one replies, n2 may claim
+ * provisionally. {@code LoneSpeakerSimTest.theStandbyServesWhenTheRouterLeavesWithTheOwner} shows
+ * that.
+ *
+ * <p>Only a reply counts, because a client's broadcast would prove only that n2 receives. A search
+ * advances with each <i>round</i> of witness probes and not with time, so a pause of this process
+ * is no silence.
  */
 final class NeighbourMonitor {
   private static final int ROUNDS_PER_PROBE = 3;
@@ -41,6 +51,9 @@ final class NeighbourMonitor {
   /** How long a phase {@code ENDING} or {@code REVOKED} lasts: a head start, or a merge. */
   private static final long END_NANOS = 1_500_000_000L;
 
+  /**
+   * The search on one link. It probes the last machine that has replied, or else several others.
+   */
   private static final class Search {
     final LinkState link;
     Event.@Nullable ProbeAnswered reply;
@@ -77,7 +90,10 @@ final class NeighbourMonitor {
   private long endNanos = Instants.NEVER;
   private long pausedUntilNanos = Instants.NEVER;
 
-  /** No probe could reveal a second primary or a second route, so those need a witness. */
+  /**
+   * Finds the IPs for which a neighbour's reply is enough. A unique IP needs a quorum. No probe
+   * could reveal a second primary or a second route, so those need a witness.
+   */
   void plan(Plan plan, LinkPolicy policy) {
     speakers = policy.speakers();
     ips =
@@ -89,7 +105,7 @@ final class NeighbourMonitor {
     evidence = new WeakEvidence(evidence.phase(), evidence.links(), ips, evidence.lasting());
   }
 
-  /** The link checks judge the reply of a peer's host. */
+  /** Takes a neighbour's reply. That of a peer's host is left to the link checks. */
   void answered(Event.ProbeAnswered reply) {
     Search search = searches.get(reply.link());
     if (search != null && !speakers.contains(reply.target().address())) {
@@ -98,7 +114,10 @@ final class NeighbourMonitor {
     }
   }
 
-  /** A merge will follow, and decide on better evidence. */
+  /**
+   * A peer's speaker runs, so the provisional claims are void. A merge will follow, and decide on
+   * better evidence.
+   */
   void peerHeard(long nowNanos) {
     searches.clear();
     pausedUntilNanos = nowNanos + END_NANOS;

@@ -11,10 +11,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One field of the peers' descriptions, decoded, as of the last {@link #update}. A reader therefore
- * still sees the value of a peer that has left, until it updates.
+ * One extension field of the peers' descriptions, decoded, as of the last {@link #update}. Each
+ * part that adds a field to the description reads those of its peers through one of these.
  *
- * <p>A peer's value stays the same object while its bytes are equal.
+ * <p>The member table keeps only bytes. Without this cache a part would decode each peer's field in
+ * each step, and some fields list thousands of IPs. A peer's value stays the same object while its
+ * bytes are equal.
+ *
+ * <p>The delay until {@link #update} is useful too. When a view drops n1, the table forgets n1's
+ * fields, but a reader still sees what n1 declared last, such as a restart, until it updates. See
+ * {@code PeerFieldTest}.
  */
 public final class PeerField<T> {
   private final int type;

@@ -4,7 +4,15 @@ import dev.starling.core.Silence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the current view has a quorum, and which IPs may be claimed without one.
+ * Whether the current view has a quorum, and which IPs may be claimed without one. {@link
+ * QuorumTracker} derives it, and the claim rules read it.
+ *
+ * <p>Suppose that a firewall separates n3's speaker from n1 and n2. n3 wins every election in its
+ * own view, so without these rules it would claim IPs that n1 still serves. A <i>quorum</i> is more
+ * than half of the expected nodes, so at most one side has it. A <i>unique</i> IP, which must never
+ * have two owners, needs one. Any other IP may be claimed without one, but only after a probe has
+ * found no other owner ({@link #mustProbe}). A speaker that is alone also needs its <i>witness</i>,
+ * usually the router, to answer. See {@code QuorumStatusTest}.
  *
  * @param members the number of expected nodes in the view
  * @param confirmed how many of them, this one included, have sent a description in this view;

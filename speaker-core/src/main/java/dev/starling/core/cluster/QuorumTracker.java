@@ -17,7 +17,22 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the {@link QuorumStatus} from the current view, its age and the way it came about. */
+/**
+ * Derives the {@link QuorumStatus} from the current view, its age and the way it came about.
+ *
+ * <p>The size of a view does not prove a quorum. During a partition n1 may install a view that
+ * lists n2, while n2 is in another view with n3. If both counted their lists, both would claim a
+ * unique IP. So a member counts only once it has <i>confirmed</i> the view, by sending its
+ * description in it.
+ *
+ * <p>That alone would take the quorum away for a moment at each change of the view, so owners would
+ * release their unique IPs, and each failover would begin with probes. A speaker that had its lease
+ * therefore trusts a new view for up to 0.1 s. That is too short for another side to claim a unique
+ * IP. {@code ClusterSimTest} checks these guarantees in random histories.
+ *
+ * <p>The class also applies {@code starling promote}, by which the operator takes the missing nodes
+ * out of the count, and runs the {@link MergeHoldDown}.
+ */
 public final class QuorumTracker implements Part {
   /**
    * How long a new view may count as a quorum without its members' descriptions. A view that forms
@@ -31,7 +46,10 @@ public final class QuorumTracker implements Part {
   private final IsolationDetector isolation;
   private final MergeHoldDown holdDown = new MergeHoldDown();
   private final long keepNanos;
+
+  /** Whether this speaker had its lease at the last view and, in a merge, came from a quorum. */
   private boolean viewIsTrusted;
+
   private boolean hadQuorum;
 
   /**
@@ -119,9 +137,10 @@ public final class QuorumTracker implements Part {
     }
   }
 
-  /*
-   * The peers' descriptions for the next view may overtake that view. Their confirmations of this
-   * one count a little longer, as if the descriptions were still on their way.
+  /**
+   * Returns how many members count as having confirmed the view. The peers' descriptions for the
+   * next view may overtake that view. Their confirmations of this one count a little longer, as if
+   * the descriptions were still on their way.
    */
   private int confirmed(long nowNanos) {
     int confirmed = members.confirmedMembers();

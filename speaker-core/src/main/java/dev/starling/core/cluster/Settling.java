@@ -4,13 +4,19 @@ import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 
 /**
- * Decides when a speaker knows enough to claim IPs: when the view covers every expected node, or
- * when the settle time has passed. It waits two seconds longer if it hears a speaker outside the
- * view.
+ * Decides when a speaker has <i>settled</i>: it knows enough about its peers to claim IPs.
  *
- * <p>A speaker that lost its lease and then got a smaller view may itself be cut off. It settles
- * again, and finishes as soon as its witness answers or it has a quorum. A speaker that has settled
- * before needs no more than the descriptions of its peers.
+ * <p>Suppose that n2 starts while n1 serves. n2's first view may have only n2, so it wins every IP.
+ * If it claimed them, it would disturb n1's clients, and release the IPs a moment later. So n2
+ * waits until its view covers every expected node. A node may be down for good, so the wait ends
+ * after the settle time. It lasts two seconds longer if n2 hears a speaker outside the view,
+ * because a merge will follow.
+ *
+ * <p>A speaker settles again whenever its knowledge may be stale: after a lost merge, or when its
+ * first link returns. It then needs no more than the descriptions of its peers. A speaker that lost
+ * its lease and then got a smaller view may itself be cut off. It settles again too, and finishes
+ * as soon as its witness (usually the router) answers or it has a quorum. See {@code SettlingTest}
+ * and {@code ColdStartSimTest}.
  */
 public final class Settling {
 

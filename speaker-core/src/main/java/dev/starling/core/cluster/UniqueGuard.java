@@ -27,10 +27,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects unique IPs in a cluster whose members do not all observe one another
- * (docs/explanation/design-ownership.md). An owner then needs a quorum lease besides the lease from
- * its observers, and no unique IP moves while a speaker outside the view may have both. Where all
- * expected nodes observe one another, the guard allows everything.
+ * Keeps a <i>unique</i> IP from having two owners in a cluster whose members do not all observe one
+ * another. Such a cluster is <i>sparse</i>; by default it has more than five nodes.
+ *
+ * <p>An owner answers only while its <i>observers</i>, the members that watch its heartbeats, renew
+ * its lease. Suppose that a partition cuts n1 off together with its four observers. They go on
+ * renewing the lease, while the majority evicts n1 and gives the IP to n2. Both would answer, as
+ * {@code LargeClusterSimTest.withoutTheQuorumLeaseThatPartitionGivesTwoOwners} shows. The guard has
+ * a rule for each side:
+ *
+ * <ul>
+ *   <li>The owner also needs a <i>quorum lease</i>, which ends soon after its last news of a quorum
+ *       ({@link #demandQuorum}).
+ *   <li>No unique IP moves while a speaker outside the view may have both leases ({@link
+ *       #verdict}). If the {@link ViewChain} is unbroken, this speaker knows who has left, and
+ *       waits for each {@link DepartedMember}. Otherwise it waits for a whole quorum lease.
+ * </ul>
+ *
+ * <p>Where all expected nodes observe one another, the guard allows everything. {@code
+ * UniqueAttackSimTest} tests it with random histories; see also
+ * docs/explanation/design-ownership.md.
  */
 public final class UniqueGuard implements Part {
   private static final int REPORTS_MAX = 4096;
@@ -47,6 +63,7 @@ public final class UniqueGuard implements Part {
     UNSUPPORTED
   }
 
+  /** Names an observer's report of when it last heard the member that a view has dropped. */
   private record Report(long view, MemberId subject, MemberId observer) {}
 
   private final MemberTable members;
@@ -73,6 +90,8 @@ public final class UniqueGuard implements Part {
   private long deadlineNanos = NEVER;
   private Verdict verdict = Verdict.FREE;
   private QuorumDemand demand = QuorumDemand.NONE;
+
+  /** Whether the last step ended with a unique IP on this node. */
   private boolean ownedUnique;
 
   public UniqueGuard(MemberId self, MemberTable members, long timeoutNanos, Observers observers) {

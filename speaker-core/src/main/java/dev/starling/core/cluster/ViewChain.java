@@ -30,8 +30,23 @@ import org.jspecify.annotations.Nullable;
  */
 
 /**
- * The latest views of this speaker. The <em>chain</em> is the run of those views that a quorum has
- * confirmed without a gap. A member confirms a view by sending a description in it.
+ * The latest views of this speaker, and how far a quorum has confirmed them without a gap. That run
+ * of views is the <i>chain</i>. A member confirms a view by sending a description in it.
+ *
+ * <p>{@link UniqueGuard} lets a unique IP move only when the lease of its last owner has ended, so
+ * it must know every node that may be that owner. Suppose that n1 is cut off in view 4, and merges
+ * in view 7. Meanwhile the majority may have given the IP to n2 in view 5, and evicted n2 in view
+ * 6. n1 has never seen n2 leave, so it would wait for nobody, and answer beside n2. The gap in the
+ * chain tells n1 that it must wait for all leases. See {@code UniqueAttackSimTest}.
+ *
+ * <p><b>Why the chain is safe.</b> A member installs views in the order of their sequence numbers,
+ * and at most one with each number. So at most one view with a number is confirmed by a quorum. A
+ * view continues the chain if it has the next number and a quorum has confirmed it. A merge skips
+ * numbers; it continues the chain if the confirming quorum comes from this speaker's subgroup,
+ * because that quorum took part in no view between.
+ *
+ * <p>While the chain is unbroken, this speaker has been in every view that had a quorum, and knows
+ * every member that has left. A member that left can never continue its own chain.
  */
 final class ViewChain {
   /** The most installed views that are kept, and the most future views with confirmations. */
@@ -97,7 +112,10 @@ final class ViewChain {
   private final MemberId self;
   private final Observers observers;
   private final List<Link> links = new ArrayList<>();
+
+  /** The confirmations that have arrived before their view. */
   private final NavigableMap<ViewId, Map<MemberId, Long>> early = new TreeMap<>();
+
   private @Nullable Link confirmed;
 
   ViewChain(MemberId self, Observers observers) {

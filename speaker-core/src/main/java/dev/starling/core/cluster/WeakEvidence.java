@@ -5,9 +5,16 @@ import java.util.Collections;
 import java.util.SortedSet;
 
 /**
- * What a lone speaker may do because a neighbour answers in place of its witness. The neighbour may
- * be a guest of this host behind a dead uplink, while a peer serves everybody else. Such a claim is
- * therefore <i>provisional</i>: it yields to every peer, and earns neither a hold nor a head start.
+ * What a lone speaker may do because a neighbour answers in place of its witness. {@link
+ * NeighbourMonitor} derives it, and the claim rules and the announcer read it.
+ *
+ * <p>Suppose that n2 hears neither n1 nor its <i>witness</i>, the router, but another machine
+ * replies to its probe. Either n1 and the router have failed, or the machine is n2's own guest
+ * behind a dead uplink, and n1 serves everybody else. n2 cannot tell which, so it claims, but only
+ * <i>provisionally</i>: the claim yields to every peer, and does not make n2 the last owner, which
+ * would keep the IP or resume it first. An ordinary claim could take the IP from the healthy n1
+ * when the uplink returns. {@code LoneSpeakerSimTest.aHostThatHeardOnlyItsGuestsDisturbsNoOwner}
+ * shows that.
  *
  * @param links the links on which only a neighbour answers
  * @param ips the IPs that need no better evidence; the same object while unchanged

@@ -8,8 +8,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Probes the witnesses, hosts outside the group, while this speaker is alone or about to be. A link
- * without a witness is judged by its carrier, which says nothing about the other links.
+ * Probes the <i>witnesses</i> while this speaker is alone or about to be, and tells {@link
+ * IsolationDetector} which links work. A witness is a host outside the group, usually the router.
+ *
+ * <p>If n2 stops hearing n1, a witness's reply shows that n1 has failed, and not n2's switch port.
+ * Without the probes, n2 behind a dead port with a carrier would claim all IPs. A link without a
+ * witness is judged by its carrier, which says nothing about the other links.
+ *
+ * <p>A reply counts for 0.35 s, so one or two lost probes change nothing. Suppose that n2's loop is
+ * late, and has not sent its probes or read the replies. That is no silence of the witness, and
+ * must not make a lone owner release its IPs. So the last reply counts for longer, by up to about a
+ * second. See {@code WitnessMonitorTest} and the script {@code lone-slow-owner-wakes-late}.
  */
 final class WitnessMonitor {
   static final long PROBE_INTERVAL_NANOS = 100_000_000L;

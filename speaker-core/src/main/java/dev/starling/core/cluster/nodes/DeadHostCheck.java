@@ -8,8 +8,14 @@ import dev.starling.election.ServiceIp;
 import java.util.List;
 
 /**
- * Distinguishes the death of a restarting host from an outage of its proxy, on one link. Missed
- * probes count only if the witness has answered meanwhile.
+ * Tells, on one link, the death of a restarting host from an outage of the node that probes it.
+ *
+ * <p>While n1's speaker restarts, n2 answers in n1's name and probes n1's kernel. If n1 misses the
+ * probes, n2 takes its IPs over. But suppose that n2's own port, or the switch, pauses for a
+ * moment. The probes go unanswered too, and n2 would end the restart grace and replace a healthy
+ * owner. So after two misses n2 also probes the <i>witness</i>, usually the router. n1 counts as
+ * dead only if the witness has answered meanwhile; otherwise the count begins again. On a link
+ * without an answering witness the missed probes alone decide. See {@code DeadHostCheckTest}.
  */
 final class DeadHostCheck {
   /** One lost probe does not cost the gateway a request. */

@@ -5,8 +5,15 @@ import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
 
 /**
- * Probes the kernel of a restarting peer by ICMP echo, which crosses routers. It counts requests
- * and not time, so a pause of this speaker is no silence of the host.
+ * Probes the kernel of a restarting peer by ICMP echo, which crosses routers.
+ *
+ * <p>While n1's speaker restarts, n1 keeps its IPs as long as its host runs. n2 usually checks that
+ * by ARP, but if a provider routes the IPs, the two may share no segment. Without the echoes n2
+ * would miss a power cut of n1, and the IPs would be dead until the restart grace ends. {@code
+ * ProviderSimTest.echoFindsAHostThatDiesInItsRestartGrace} shows that.
+ *
+ * <p>The monitor counts requests and not time, so a pause of this speaker is no silence of the
+ * host.
  */
 final class EchoMonitor {
   private static final long INTERVAL_NANOS = 50_000_000L;

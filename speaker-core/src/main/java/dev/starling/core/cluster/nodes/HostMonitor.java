@@ -11,8 +11,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the kernel of a peer on one link. It counts unanswered probes and not time, so a pause of
- * this speaker is no silence of the host. Times are those of the listening clock.
+ * Probes the kernel of a peer on one link, by ARP or NDP, and counts the unanswered probes.
+ *
+ * <p>When n1's speaker restarts or stalls, n1 keeps its IPs only while its host runs. These probes
+ * show that. Without them a power cut in that time would leave the IPs dead for the rest of the
+ * grace ({@code RestartSimTest.aPowerCutDuringTheGraceCostsNoMoreThanAnyOther}). The first reply
+ * also gives the MAC address with which this speaker answers in n1's name.
+ *
+ * <p>The monitor counts probes and not time, so a pause of this speaker is no silence of the host.
+ * Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
+ * busy.
  */
 public final class HostMonitor {
   /** A shorter silence may be a late capture thread. */

@@ -14,8 +14,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The node's speaker is gone for a restart. Its host serves on, and a proxy answers for each of its
- * IPs. {@code restart.AbsentNodes} begins and ends this state.
+ * The state of a node within its <i>restart grace</i>: its speaker is gone for a restart, and its
+ * host serves on. {@code restart.AbsentNodes} begins and ends this state.
+ *
+ * <p>While n1's speaker restarts, n1's kernel still forwards packets, but nothing on n1 answers ARP
+ * for its IPs. For each IP, the node that would take it over answers with n1's MAC address instead;
+ * that node is the <i>proxy</i>. This object has what the election and the proxy need for that:
+ * when the grace ends, which IPs it covers, and the probes of n1's kernel. Without it n1 would
+ * count as failed, and each restart would move its IPs and break their connections. See {@code
+ * RestartSimTest}.
  */
 public final class InGrace implements Restart {
   private Departure departure;

@@ -13,7 +13,19 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy's probes of the kernel of a restarting node. Times are those of the listening clock. */
+/**
+ * All probes of the kernel of one restarting node, and the verdict whether its host has died.
+ *
+ * <p>While n1's speaker restarts, n2 answers for n1's IPs with n1's MAC address. If n1 loses its
+ * power in that time, no heartbeat can reveal it, and n2 would send clients to a dead host until
+ * the grace ends. So n2 probes n1 on each link on which it answers for it ({@link HostMonitor}), or
+ * by ICMP echo if a provider routes the IPs ({@link EchoMonitor}). Silence on one link ends the
+ * grace, unless n2's own outage explains it ({@link DeadHostCheck}). {@code
+ * RestartSimTest.aPowerCutDuringTheGraceCostsNoMoreThanAnyOther} shows that.
+ *
+ * <p>Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
+ * busy.
+ */
 public final class KernelProbes {
   /** The witnesses of a local link, and whether one of them answers. */
   public record Witnesses(List<ServiceIp> addresses, boolean answer) {}

@@ -7,9 +7,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The node may be restarting: it has left unexplained, or not all members have seen it leave. No
- * proxy answers. Its IPs are reserved once there is a sign of a restart. {@code
- * restart.MissedRestarts} begins and ends this state.
+ * The state of a node that may be restarting, but has no restart grace: it has left unexplained, or
+ * not all members have seen it leave. {@code restart.MissedRestarts} begins and ends this state.
+ *
+ * <p>Suppose that n1's speaker restarts while n3 is cut off. When n3 merges, it knows of no grace,
+ * so the members cannot agree on one, and no node answers in n1's name. This object remembers n1's
+ * IPs and how long its grace would have lasted, so that they can stay free for n1's next speaker
+ * once there is a sign of a restart. Without it a standby would take the IPs from a healthy n1, as
+ * in the script {@code standby-returns-in-a-restart}.
  */
 public final class MissedGrace implements Restart {
   /** How far this speaker has followed a peer's report of a restart, since the last merge. */
@@ -40,7 +45,11 @@ public final class MissedGrace implements Restart {
     this.arrivalNanos = arrivalNanos;
   }
 
-  /** A withdrawal is final, or two speakers would pass the report back and forth. */
+  /**
+   * Follows whether any peer reports the node's restart. A withdrawal is final, or two speakers
+   * would pass the report back and forth ({@code
+   * OverlapsSimTest.twoSpeakersDoNotPassAWithdrawnRestartBackAndForth}).
+   */
   public void followReport(boolean reported) {
     if (report == Report.NONE && reported) {
       report = Report.ADOPTED;

@@ -7,7 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What this speaker knows of one node. It outlasts views and merges. */
+/**
+ * What this speaker knows of one node. It outlasts views and merges.
+ *
+ * <p>When n1 leaves the view, the member table forgets it. But the rules that keep n1's IPs for it
+ * must still know its host's addresses, whether it restarts, and whether it has really failed. For
+ * example, a merge may omit n1 only because its reply was late. Without {@link #runsOutside}, its
+ * peers would take that for a failure and claim IPs that n1 still serves. {@link NodeRecords} keeps
+ * the records, and drops the empty ones.
+ */
 public final class NodeRecord {
   /** Why the node is outside the view. */
   enum Absence {
@@ -39,7 +47,11 @@ public final class NodeRecord {
     this.hash = hash;
   }
 
-  /** Records a hello from outside the view, and returns whether it is the first for a while. */
+  /**
+   * Records a hello from outside the view, and returns whether it is the first for a while. Only
+   * the first earns the node time to merge, or a speaker that never merges would keep its IPs
+   * reserved for ever.
+   */
   public boolean recordHello(long nowNanos) {
     boolean first =
         heardOutsideNanos == Instants.NEVER || nowNanos - heardOutsideNanos > Delays.REJOIN_NANOS;

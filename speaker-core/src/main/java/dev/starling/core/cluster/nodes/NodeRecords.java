@@ -24,8 +24,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one {@link NodeRecord} of each node. The {@link MemberTable} has only the present view, and a
- * merge discards its descriptions.
+ * The one {@link NodeRecord} of each node: this speaker's memory of its peers beyond the present
+ * view.
+ *
+ * <p>The {@link MemberTable} forgets n1 when a view drops it, and a merge discards the
+ * descriptions. Just then other parts must know n1: the restart grace whether it restarts, the
+ * stall grace its MAC addresses, and the last owner's head start whether its host still answered.
+ * Without this memory each departure would look like a death, and a restart or a stall would move
+ * n1's IPs. The parts share these records, so that they cannot disagree about a node.
+ *
+ * <p>The class also passes the detector's reports of silence and suspicion to each {@link
+ * SpeakerRecord}.
  */
 public final class NodeRecords implements Part {
   private final MemberTable members;
@@ -104,7 +113,7 @@ public final class NodeRecords implements Part {
     }
   }
 
-  /** Returns whether the MAC address is that of a silent member. */
+  /** Records a claim from this MAC address, and returns whether it is that of a silent member. */
   private boolean recordAnswerFrom(String mac) {
     MemberId member = members.memberWithMac(mac);
     if (member == null) {

@@ -7,7 +7,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Whether a node's IPs wait for its next speaker, and how. */
+/**
+ * Whether a node's IPs wait for its next speaker, and how. Each {@link NodeRecord} has exactly one
+ * of three states, so a node cannot be in two kinds of wait at once.
+ *
+ * <p>With {@link None}, its IPs move as soon as it leaves the view. {@link InGrace}, it keeps them,
+ * and its peers answer in its name. With a {@link MissedGrace}, the members do not agree that it
+ * restarts, so its IPs at most stay free, and nobody answers. The package {@code absence.restart}
+ * changes the state.
+ */
 public sealed interface Restart permits Restart.None, InGrace, MissedGrace {
   Restart NONE = new None();
 
@@ -15,7 +23,7 @@ public sealed interface Restart permits Restart.None, InGrace, MissedGrace {
   record None() implements Restart {}
 
   /**
-   * The node's last known state.
+   * The node's last known state, copied when it left, because the member table then forgets it.
    *
    * @param planned false after a crash
    * @param addresses the node's address on the segment of each local link that it shares

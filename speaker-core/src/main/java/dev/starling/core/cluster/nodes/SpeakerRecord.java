@@ -5,7 +5,17 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 
-/** One run of a speaker, while it is a member. {@link NodeRecords} tells it what happens. */
+/**
+ * One run of a peer's speaker, while it is a member: how far it has settled, and whether it is
+ * heard. {@link NodeRecords} tells it what happens, and {@code HeadStart} reads it.
+ *
+ * <p>Suppose that a view drops the owner n1. If n1's host fell silent together with its speaker, n1
+ * is dead, and n2 must claim at once. If only its speaker was silent, or this speaker may itself
+ * have been deaf, n1 may still serve, and its IPs should wait a moment for it. The view does not
+ * say which; this record has the history that does. Without it either each power cut would cost
+ * that wait, or a short disturbance would move the IPs of a healthy owner. See {@code
+ * LastOwnerSimTest} and the script {@code late-view-of-a-deaf-standby}.
+ */
 public final class SpeakerRecord {
   /** How far it has come towards being a candidate. */
   public enum State {

@@ -1,4 +1,10 @@
-/** The protocol of a release, and the fields that extend a description on the wire. Pure. */
+/**
+ * The messages between speakers as bytes. Pure.
+ *
+ * <p>Releases share a cluster during an upgrade, so the form of a message never changes ({@code
+ * PeerMessageCodec}). A release adds data as <i>extension fields</i> of a description, which older
+ * speakers skip, and says by its {@code Protocol} which rules it follows.
+ */
 @NullMarked
 package dev.starling.core.step.wire;
 
