@@ -14,8 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The IPs that the peers must wait for if a host falls silent. Release 0.4 also learns from this
- * field for which IPs the host may be the primary. Immutable.
+ * The IPs that the peers must wait for if a host falls silent, as a field of its description.
+ * {@link TakeoverDelays} writes it and reads those of the peers. Immutable.
+ *
+ * <p>With {@code takeoverDelay}, n2 claims an IP of the silent n1 only after that delay. From n1's
+ * last field n2 knows which IPs those are, and how long n1's own delay is, should the two files
+ * differ. Without it n2 would take them at once. Release 0.4 also learns from this field for which
+ * IPs the host may be the primary, and would otherwise promote a second one during an upgrade.
  *
  * <p>On the wire: the flag {@code partial} (1 byte) and a count (1 byte). Each group then has a
  * delay in milliseconds (4 bytes), the flag {@code undemoted} (1 byte) and a list of IPs.

@@ -37,8 +37,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies {@code takeoverDelay} to the services that have no primary.
  *
- * <p>Suppose that n1 owns such an IP, and its switch port flaps. n2 wins the election at once, but
- * claims the IP only when n1 has been away for the delay. A short outage thus runs no command.
+ * <p>Suppose that n1 owns such an IP, and its switch port flaps. n2 wins the election at once.
+ * Without this part it would claim the IP and run {@code onClaim}, and undo both when n1 returns.
+ * Instead n2 claims only when n1 has been away for the delay, so a short outage runs no command.
+ *
+ * <p>Each owner declares its IPs in {@link HeldIps}. Of two different delays the longer applies,
+ * because n1 relies on its own. The IPs also wait while a returned n1 settles. A node that has
+ * drained is not awaited, and {@code starling promote} ends the wait.
  */
 public final class TakeoverDelays implements ElectionPart, FieldSource {
   /**
@@ -77,7 +82,10 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
   private final Set<String> impatient = new HashSet<>();
 
   private Map<ServiceIp, Long> delays = Map.of();
+
+  /** The nodes that may own an IP with a delay. */
   private Set<String> eligible = Set.of();
+
   private Set<ServiceIp> kept = Set.of();
   private @Nullable HeldIps ofPrimaries;
   private ClaimRule rule = ClaimRule.NONE;

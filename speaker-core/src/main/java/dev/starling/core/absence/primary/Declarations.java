@@ -14,7 +14,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the fields in which this host declares its replicas. */
+/**
+ * Builds the two fields of the description in which this host declares its role in each service
+ * with a primary: the {@link PrimaryField}, and the {@link HeldIps} that release 0.4 reads.
+ *
+ * <p>The peers vote and promote by these fields, so a missing entry means "not the primary".
+ * Suppose that the primary n1 restarts, and its new speaker sends a description before it has
+ * stepped its services. n2 would take n1 for a host without the service, and could be promoted
+ * beside it. So from the first plan on there is a field, marked <i>partial</i> until it is complete
+ * ({@link #await}). A field that does not fit into the message is marked in the same way.
+ *
+ * <p>The bytes are cached, because each step asks for them.
+ */
 final class Declarations {
   /** The field has this much room in any case, and half of what the other fields leave. */
   static final int BYTES_MIN = 1_024;
@@ -22,6 +33,8 @@ final class Declarations {
   private @Nullable PrimaryField wanted;
   private @Nullable HeldIps held;
   private @Nullable List<Byte> field;
+
+  /** The size limit for which {@link #field} was encoded; -1 if it is out of date. */
   private int encodedFor = -1;
 
   /**

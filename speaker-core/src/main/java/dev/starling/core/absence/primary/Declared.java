@@ -4,12 +4,18 @@ import dev.starling.core.absence.primary.protocol.PromotionObstacle;
 import dev.starling.core.absence.primary.protocol.ReplicaReport;
 
 /**
- * What a host declares about one IP.
+ * What a host declares about one IP of a service with a primary: one entry of its {@link
+ * PrimaryField}.
+ *
+ * <p>The {@code report} is what the peers' state machines vote by. The other components serve the
+ * election and the status: without them n2 would not know that n1 needs a longer delay to demote
+ * itself, that an operator has asked n1 for a move, or why the chosen n1 is not promoted.
  *
  * @param delayNanos its own {@code takeoverDelay}, on which its demotion relies
  * @param candidate whether its settings let it be the primary
  * @param lagging whether its standby check fails now, though that may not have made it unfit yet
  * @param obstacle why it is not promoted, if it is chosen
+ * @param wish the move that an operator has asked this host for
  */
 record Declared(
     ReplicaReport report,

@@ -15,7 +15,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the last election of the IPs as what it asks of this host's replicas. */
+/**
+ * Translates the last election of the IPs into what it asks of this host's primary or standby: run
+ * for primary, give way, or change nothing.
+ *
+ * <p>The election reacts within milliseconds, and often reverts. Suppose that n1 is the primary,
+ * and its link flaps, or it settles again after a merge. For a moment n2 wins the IPs, or nobody
+ * does. If each such result were an order, n1 would demote its database for nothing. So only a
+ * final result for another fit host is {@code YIELD}. A loss that may pass is {@code YIELD_SOON},
+ * which the state machine tolerates for most of {@code takeoverDelay}, and a result that is not
+ * final asks for nothing. {@code PrimarySimTest.anOutageOfHalfTheDelayRunsNoCommand} shows that.
+ *
+ * @param leased whether the members have heard this host within the timeout
+ */
 record Elections(
     String node,
     ElectionInputs inputs,
@@ -31,6 +43,7 @@ record Elections(
    */
   record Result(Election election, String winner, boolean owned) {}
 
+  /** Returns the result for a service. A winner that is not {@code fit} counts as none. */
   Result of(Replica replica, Predicate<String> fit) {
     ServicePlan service = replica.service();
     if (service == null) {
@@ -87,6 +100,7 @@ record Elections(
     return replica.state().role().leads() && linkless ? Election.YIELD_SOON : Election.YIELD;
   }
 
+  /** Judges an election that this host has won, while another claim rule holds the claim back. */
   private static Election delayed(
       Replica replica, ServicePlan service, OwnershipReconciler.Delay delay) {
     return switch (delay.reason()) {
@@ -101,7 +115,7 @@ record Elections(
     return !Collections.disjoint(service.linksOf(node), self.usableLinks());
   }
 
-  /** See {@link Facts.Network#reachesClients}. */
+  /** Whether this host has a working link to the service's clients. */
   boolean reachesClients(Replica replica) {
     ServicePlan service = replica.service();
     NodeFacts self = inputs.self();

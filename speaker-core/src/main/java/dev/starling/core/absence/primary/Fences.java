@@ -15,11 +15,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Decides when the fence command runs.
+ * Decides when the <i>fence command</i> runs, which switches a missing host off so that its standby
+ * can be promoted safely.
  *
  * <p>A host fences only the last primary, and that one fences no standby. But suppose that a pair
- * splits in the middle of a move from n1 to n2: each may take the other for the primary. Each then
- * knows that it may be fenced itself, and the two take turns that are longer than the command.
+ * splits in the middle of a move from n1 to n2: each may take the other for the primary. If both
+ * ran the command at once, both hosts would lose their power. Each then knows that it may be fenced
+ * itself, and the two take turns that are longer than the command ({@link #isOwnTurn}).
+ *
+ * <p>A failed command is repeated after a pause. A success is declared to the members, because one
+ * without a fence command would otherwise withhold its vote. See {@code FencesTest}.
  */
 final class Fences {
   private static final long RETRY_NANOS = 5_000_000_000L;

@@ -16,7 +16,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What this speaker knows of one other host. The reports outlast the host's membership. */
+/**
+ * What this speaker knows of one other host's primaries and standbys. The reports outlast the
+ * host's membership.
+ *
+ * <p>When n1 leaves the view, the member table forgets its fields. But whether n2 may be promoted
+ * depends on just those: if n1 was the primary, it may still accept writes. Without this record n2
+ * would forget that, and be promoted beside it. So n1 counts as missing, with its last report,
+ * until it confirms its demotion, is fenced, or the operator dismisses it ({@link #contact}). Each
+ * of those ends when n1 joins again, since it may then be promoted anew.
+ *
+ * <p>The class also finds the peer's entry for a service when the two settings files list different
+ * IPs; see {@code PrimarySimTest.renumberingOneHostAtATimeGivesNoSecondPrimary}.
+ */
 final class KnownPeer {
   /** Where the files differ, a peer has several entries for one service. The gravest counts. */
   private static final Comparator<Declared> GRAVITY =
@@ -156,6 +168,7 @@ final class KnownPeer {
     return named.isEmpty() || shared ? replica.ips() : named;
   }
 
+  /** Returns where the host is, as far as this service is concerned. */
   Contact contact(Replica replica) {
     List<ServiceIp> ips = ipsOf(replica);
     if (member) {

@@ -25,7 +25,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Follows the other hosts through views, descriptions, notices and fences. */
+/**
+ * Keeps a {@link KnownPeer} for each other expected host, and feeds it with views, descriptions,
+ * demotion notices and fences.
+ *
+ * <p>A promotion needs a quorum of all hosts, and proof that the last primary has stopped. The view
+ * alone shows neither: it lacks the very hosts that matter. Suppose that the primary n1 is cut off.
+ * This class still lists n1, with its last report, so n2 waits for proof and is not promoted beside
+ * it ({@code PrimarySimTest.aPrimaryThatStaysCutOffIsDemotedWellBeforeItsSuccessorIsPromoted}).
+ *
+ * <p>After {@code starling promote}, the missing hosts are <i>dismissed</i>: they count for no
+ * quorum, until they or a majority are back. A peer of release 0.4 is <i>termless</i>, and is read
+ * by {@link TermlessPeer}.
+ */
 final class KnownPeers {
   private final StepContext step;
   private final MemberTable members;
@@ -171,6 +183,8 @@ final class KnownPeers {
   SortedMap<String, Declared> declared(Replica replica) {
     SortedMap<String, Declared> byNode = new TreeMap<>();
     boolean anyActive = replica.report().isActive();
+    // The hosts with terms come first: a termless primary gets a term only if none of them is
+    // active.
     for (boolean withTerms : List.of(true, false)) {
       for (KnownPeer peer : all()) {
         Declared entry = peer.knowsTerms() == withTerms ? peer.declared(replica, anyActive) : null;

@@ -19,7 +19,21 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Puts what the probes and the checks have shown into the terms of the {@link Facts}. */
+/**
+ * Turns what the probes and the health checks have shown into the {@link Facts} by which the state
+ * machine promotes and demotes a primary.
+ *
+ * <p>The machine takes each fact as certain, so this class decides each doubt on the safe side:
+ *
+ * <ul>
+ *   <li>n1's speaker has just started, and no check has ended. A primary counts as healthy, and a
+ *       standby as unhealthy. Otherwise a restart would make a working primary look dead, or pass
+ *       an untested standby for a good copy.
+ *   <li>n1's {@code takeoverDelay} is longer than n2's. n2 subtracts the difference from n1's
+ *       silence, or it would be promoted before n1 has demoted itself.
+ *   <li>The files differ on whether n1 may be the primary. It then counts as one that may.
+ * </ul>
+ */
 final class Observer {
   private final KnownPeers peers;
   private final Fences fences;

@@ -11,7 +11,20 @@ import dev.starling.core.health.Mandate;
 import dev.starling.core.health.Mandate.Order;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the commands of one service into orders with a reason, and their results into outcomes. */
+/**
+ * Turns the state machine's commands for one service into orders to run {@code onClaim} or {@code
+ * onRelease}, and their results into outcomes for the machine.
+ *
+ * <p>The two run at different speeds. Suppose that n2 is promoted, and its {@code onClaim} binds to
+ * the service IP. The IP is claimed only in a later step, so the command would fail. This class
+ * withholds the order until the claim. If n2 must give way before that, the promotion counts as
+ * failed.
+ *
+ * <p>Suppose also that a demotion replaces a promotion that still runs. The late result of the
+ * first must not pass for that of the second, so each order has a serial number. An order also
+ * carries the reason that the command and the log get, such as {@code failover} or {@code moved}.
+ * See {@code PrimarySimTest}.
+ */
 final class Orders {
   /**
    * Why the machine may have asked for a command.
@@ -31,6 +44,8 @@ final class Orders {
   private boolean running;
   private Outcome outcome = Outcome.NONE;
   private String lastPrimary = "";
+
+  /** Whether a pause of this speaker is the cause of the present lack of backing. */
   private boolean stalled;
 
   Orders(String node) {

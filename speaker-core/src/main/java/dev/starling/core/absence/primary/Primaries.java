@@ -47,7 +47,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@link PrimaryMachine} for each service with a primary.
+ * Runs the {@link PrimaryMachine} for each service with a primary, and connects it to the rest of
+ * the speaker.
+ *
+ * <p>The election takes silence for death. If the primary n1 is only cut off, it gives the IPs to
+ * n2 at once, and n2's {@code onClaim} would make a second primary. So for these services the
+ * election only chooses a host. The machine decides whether that host is promoted, and this part
+ * lets it claim the IPs only then. See {@code PrimarySimTest}.
  *
  * <p>Before the election it turns the members' reports into a {@link PrimaryRule}. After the
  * election it steps each {@link Replica}, and passes the decisions on to the commands, the disk,
@@ -210,6 +216,7 @@ public final class Primaries implements ElectionPart, FieldSource {
         .forEach(it -> it.wish(new Wish(move.host(), move.forced()), peers.members(), nowNanos));
   }
 
+  /** A peer has confirmed its demotion, so it serves nothing that a restart grace could keep. */
   private void demoted(String peer, StepEffects out) {
     changed = true;
     around.restarts.released(peer, out);
@@ -280,6 +287,7 @@ public final class Primaries implements ElectionPart, FieldSource {
         || declarations.isCutShort() != wasCutShort;
   }
 
+  /** Probes the missing hosts and the witnesses, but only while a decision depends on them. */
   private void probe(long pausedNanos, long nowNanos, StepEffects out) {
     boolean hasMajority = peers.hasMajority();
     boolean needed =
@@ -316,6 +324,7 @@ public final class Primaries implements ElectionPart, FieldSource {
         .toList();
   }
 
+  /** Steps each replica, carries the decisions out, and sets when the next step is due. */
   private void advance(long elapsedNanos, long pausedNanos, long nowNanos, StepEffects out) {
     var elections =
         new Elections(
@@ -427,6 +436,9 @@ public final class Primaries implements ElectionPart, FieldSource {
     }
   }
 
+  /**
+   * Runs the fence commands. Two sides that may fence each other take turns; see {@link Fences}.
+   */
   private void fence(Decision decision, long nowNanos, StepEffects out) {
     boolean takesTurns =
         !decision.toFence().isEmpty() && !peers.hasMajority() && decision.mayBeFenced(step.node());

@@ -23,7 +23,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host tells the members about its primaries. Immutable.
+ * What a host tells the members about its services with a primary, as a field of its description.
+ * Immutable.
+ *
+ * <p>All bids, votes and roles travel in this field; there are no other messages. Without it n2
+ * could not learn that n1 has finished its demotion, or collect the votes for its own promotion. It
+ * also lists the addresses at which to probe the host, should it leave the view. Services with
+ * equal entries share their bytes, so that many fit into one message. {@code PrimaryFieldTest} pins
+ * the bytes.
  *
  * <p>On the wire: the flags {@code partial} and {@code fences} (1 byte), the cards and the fenced
  * hosts, each after a count (1 byte), and the number of groups (2 bytes). A group is one {@link

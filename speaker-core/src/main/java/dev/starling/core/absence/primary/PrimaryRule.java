@@ -10,7 +10,18 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the IPs of a service with a primary only to a host that has won a term. */
+/**
+ * The claim rule that gives the IPs of a service with a primary only to the host that is promoted.
+ *
+ * <p>Suppose that the primary n1 falls silent, and n2 wins the election. Without this rule n2 would
+ * answer for the IPs at once, and clients would reach a standby while n1 may still be the primary.
+ * So the rule objects until n2 has won a <i>term</i>, the vote on its promotion, and gives the
+ * reason for the status. It also steers the election past the hosts that cannot be promoted ({@link
+ * #winner}), or an outdated host that ranks first would block the service. See {@code
+ * PrimarySimTest}.
+ *
+ * @param seats what the members' reports say about each IP's service
+ */
 record PrimaryRule(Map<ServiceIp, Seat> seats) implements ClaimRule {
   static final PrimaryRule NONE = new PrimaryRule(Map.of());
 

@@ -20,6 +20,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * This host's part in one service with a primary, or in one IP of it without {@code together}. A
  * host whose settings lack the service only votes.
+ *
+ * <p>The state machine that promotes and demotes is a pure function, so something must carry its
+ * state from one step to the next. This object does, together with the running command ({@link
+ * Orders}), the entry that the peers are told, and an operator's {@link Wish} for a move. It
+ * outlasts an edit of the settings, or a reload would make a primary forget its role and term.
+ *
+ * <p>A wish ends when it is fulfilled, fails, or a host comes or goes. Otherwise a move that was
+ * impossible when the operator asked could replace a primary much later ({@code
+ * PrimarySimTest.aMoveThatCouldNotHappenDoesNotOutlastTheReturnOfTheLastPrimary}).
  */
 final class Replica {
   /** A move that has not happened by then is forgotten. */

@@ -21,7 +21,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the state of the replicas into words, for the status and the log. */
+/**
+ * Puts the state of this host's primaries and standbys into words, for the status and the log. It
+ * decides nothing.
+ *
+ * <p>The rules for a primary prefer no primary to two. Suppose that n1 is dead, and n2 is not
+ * promoted because it may have missed a promotion. The service stays down until an operator acts,
+ * and without these problems and their remedies the operator would not know why, or which command
+ * helps. Other problems warn beforehand, such as a standby that would not be promoted.
+ *
+ * <p>Many conditions hold for a moment in each ordinary failover, so they are reported only once
+ * they have lasted. Each step calls {@link #begin}, then reports what holds, and then calls {@link
+ * #finish}.
+ */
 final class ReplicaFindings {
   /** A standby is outdated for a moment after each promotion, and a witness is found at a start. */
   private static final long PATIENCE_NANOS = 2_000_000_000L;
@@ -67,6 +79,7 @@ final class ReplicaFindings {
     return pending;
   }
 
+  /** Records that a condition holds in this step, and returns whether it has for {@code nanos}. */
   private boolean recordCondition(String key, long nanos, long nowNanos) {
     long since = earlierNanos.getOrDefault(key, nowNanos);
     sinceNanos.put(key, since);

@@ -23,10 +23,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one {@link Replica} for each service with a primary that this host or a member has. A
- * service is known by its IPs, or else by its name, so an edit of either changes no role.
+ * Keeps one {@link Replica}, this host's role and term, for each service with a primary that this
+ * host or a member has.
+ *
+ * <p>Suppose that n1 is the primary, and an operator renames the service or changes its IPs. If the
+ * new plan began with a new replica, n1 would forget that its database accepts writes, and a second
+ * host could be promoted. So a service is known by its IPs, or else by its name, and an edit of
+ * either changes no role ({@code PrimarySimTest.renumberingOneHostAtATimeGivesNoSecondPrimary}). A
+ * removed service keeps its replica until it is demoted.
+ *
+ * <p>A host also gets a replica for each service that only its peers have. It just votes there;
+ * without its vote the others might lack a quorum.
  */
 final class Replicas {
+  /**
+   * If an edit joins several replicas, the one that may be a primary goes on, or else the newest.
+   */
   private static final Comparator<Replica> GRAVITY =
       Comparator.comparing((Replica it) -> it.state().role().mayWrite())
           .thenComparing(it -> it.service() != null)

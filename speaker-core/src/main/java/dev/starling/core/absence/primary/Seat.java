@@ -12,9 +12,16 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * What the election must know about one service with a primary.
+ * What the election must know about one service with a primary: who may be chosen, who may own the
+ * IPs, and why the others may not. {@link PrimaryRule} applies it.
  *
- * @param objections why each member may not own the IPs; it lacks the primary
+ * <p>Suppose that n1 ranks first, but was off while n2 was the primary. If the election chose n1,
+ * the voters would refuse it, and the service would have no primary at all. The seat leaves n1 out.
+ * It is derived from the members' reports, which all of them have, so they choose the same host.
+ * The election runs again only when a seat changes.
+ *
+ * @param successors the hosts that the election may choose
+ * @param objections why each member may not own the IPs; the primary has no entry
  * @param unable the members that a drain of the primary must not count on
  * @param backed whether this host is the primary, and can rule a rival out
  * @param sole whether no other host can be promoted without this one's vote

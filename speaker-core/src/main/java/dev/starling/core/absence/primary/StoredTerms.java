@@ -16,7 +16,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Keeps the term file up to date, and knows what has reached the disk. */
+/**
+ * Keeps the term file up to date, and knows what has reached the disk. A <i>term</i> numbers a
+ * promotion of a primary.
+ *
+ * <p>Suppose that n2 is promoted while n1 is off, and then all hosts lose their power. Without the
+ * file nobody would remember that, and n1 could be promoted with its old data ({@code
+ * PrimarySimTest.theFormerPrimaryIsNotPromotedAfterAPowerCutOfAllHosts}). A write takes time, so
+ * the state machine asks {@link #disk} what a boot would read, and runs {@code onClaim} only once
+ * its term is there.
+ *
+ * <p>A write that hangs makes this host unfit, so that another one gets the service. An unreadable
+ * file counts as an unknown history, and not as a first start.
+ */
 final class StoredTerms {
   /** A write that takes longer lets another host have the service. */
   private static final long PATIENCE_MIN_NANOS = 3_000_000_000L;

@@ -3,8 +3,13 @@ package dev.starling.core.absence.primary;
 import dev.starling.membership.MemberId;
 
 /**
- * Derives the tokens of the bids from the SHA-256 of a secret, so that a notice reveals no later
- * token.
+ * The source of the <i>tokens</i>, the random numbers that mark each bid for a promotion.
+ *
+ * <p>A vote names the token, so an old vote does not count for a new bid. A primary that is cut off
+ * also confirms its demotion by revealing its token in an unencrypted echo. If the next token could
+ * be guessed from that, anybody on the segment could forge the next confirmation, and a second
+ * primary would be promoted. So each token is the SHA-256 of a secret and a counter. The core may
+ * not draw random numbers itself, and gets the secret from the daemon.
  */
 final class Tokens {
   private long secret;
@@ -24,6 +29,7 @@ final class Tokens {
     return current;
   }
 
+  /** Makes the next bid get a new token, because a bid has used this one. */
   void discard() {
     current = 0;
   }

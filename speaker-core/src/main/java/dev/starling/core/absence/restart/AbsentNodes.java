@@ -27,7 +27,21 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when the grace of a peer begins and ends. */
+/**
+ * Decides when the restart grace of a peer begins and ends. During its <i>grace</i>, a node without
+ * a speaker keeps its IPs, and its peers answer ARP for them with its MAC address.
+ *
+ * <p>Suppose that n1 leaves the view. n2 begins a grace if n1 had declared a restart, has crashed,
+ * or is already replaced by a new speaker. A node that has drained or merely fallen silent gets
+ * none, so a power cut costs no time. Without the grace each upgrade or crash of a speaker would
+ * move its IPs and break their connections.
+ *
+ * <p>A grace that lasts too long sends clients to a host that does not serve. So it ends when n1's
+ * next speaker has settled or drains, when n1's host stops answering or serving, and when the time
+ * is up. It also ends in a merge with nodes that do not know of it, because those may have claimed
+ * the IPs; {@link MissedRestarts} then takes over. {@code RestartSimTest} has a case for most of
+ * these, and the script {@code merge-ends-a-grace} shows the last.
+ */
 final class AbsentNodes {
 
   private final MemberTable members;
@@ -66,6 +80,10 @@ final class AbsentNodes {
     return nodes.graces();
   }
 
+  /**
+   * Ends the grace of a speaker that was taken for crashed and still sends. Its firewall rejects
+   * the heartbeats, which looks like a closed port, and no new speaker will come.
+   */
   void signOfLife(MemberId member, StepEffects out) {
     // The last heartbeats before a planned restart may arrive after the view.
     end(
@@ -123,7 +141,7 @@ final class AbsentNodes {
     }
   }
 
-  /** For a settled speaker; see {@link MissedRestarts#resume}. */
+  /** Begins again the graces that a merge had interrupted; see {@link MissedRestarts#resume}. */
   void resume(
       Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos, StepEffects out) {
     missed.resume(addresses).forEach(each -> begin(each, nowNanos, out));
@@ -162,7 +180,10 @@ final class AbsentNodes {
         node, member, field.restarting(), field.graceMillis(), macs, addresses, held);
   }
 
-  /** Returns the graces that run, and those that would if every member restarted now. */
+  /**
+   * Returns the graces that run, and those that would if every member restarted now. They go into
+   * the restart file, so that the owners keep their IPs even if all speakers restart together.
+   */
   List<InGrace> possible(Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos) {
     List<InGrace> possible = new ArrayList<>(all());
     for (MemberId member : members.others()) {
@@ -256,7 +277,11 @@ final class AbsentNodes {
     return peers.of(peer).absent().containsKey(absent.departure().member().node());
   }
 
-  /** Whether a member of another group has not declared the grace, and so may serve the IPs. */
+  /**
+   * Whether a member of another group has not declared the grace, and so may serve the IPs. This
+   * speaker then does not answer in the absent node's name, which could give clients two hosts for
+   * one IP.
+   */
   boolean isDisputed(InGrace absent) {
     return absent.rejoined.stream()
         .filter(members.members()::contains)
@@ -271,6 +296,7 @@ final class AbsentNodes {
     return replaced || (ended && !next.members().contains(member));
   }
 
+  /** Whether the member has asked for a grace, could own IPs, and fits into the restart field. */
   private boolean isGranted(MemberTable table, MemberId member, String node) {
     Description last = table.descriptionOf(member);
     return peers.of(node).graceMillis() > 0
@@ -280,7 +306,10 @@ final class AbsentNodes {
         && all().size() < RestartField.ABSENT_MAX;
   }
 
-  /** A starved or stalled peer declares a grace only when it has handled the view. */
+  /**
+   * Whether a peer has yet to say if it honours the grace. A starved or stalled peer declares a
+   * grace only when it has handled the view. Its lateness must not end the grace.
+   */
   private boolean isDeclarationOwed(InGrace absent) {
     List<MemberId> unconfirmed = members.unconfirmed();
     return members.others().stream()

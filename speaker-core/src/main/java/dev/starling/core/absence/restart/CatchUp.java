@@ -4,15 +4,24 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.time.ListeningClock;
 
 /**
- * Keeps a restarted speaker from becoming a candidate while its loop is behind. The peers would
- * stop answering for it at once, and it would read their acknowledgements only seconds later.
+ * Keeps a restarted speaker from becoming a candidate for IPs while its event loop is behind.
+ *
+ * <p>While n1's speaker restarts, its peers answer ARP in n1's name. They end that <i>grace</i>
+ * when the new speaker describes itself as settled, and it claims its IPs when it has read their
+ * acknowledgements. Suppose that it starts on a busy host, with seconds of events in its queue. It
+ * would end its grace at once, and read the acknowledgements only seconds later, so that its IPs
+ * would have no owner meanwhile. It therefore waits for a step without a backlog, but for at most a
+ * third of its grace. {@code StarvedStartSimTest} plays such a start.
  */
 final class CatchUp {
   /** A step without a backlog then shows that the queue is empty. */
   private static final long RETRY_NANOS = 10_000_000L;
 
   private final ListeningClock listening;
+
+  /** The clock's count of backlogs at the last step. A change means that the loop is behind. */
   private long gaps;
+
   private long limitNanos = Instants.NEVER;
   private long retryNanos = Instants.NEVER;
 

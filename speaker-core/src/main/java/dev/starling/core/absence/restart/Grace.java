@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * A grace that is running, for the status. Immutable.
+ * A running restart grace, as the status shows it: a node's speaker is gone for a restart, and its
+ * peers answer for its IPs. {@link RestartGrace#graces} copies it from the mutable {@code InGrace},
+ * so that other threads can read it. Without it an operator would see IPs whose owner is no member,
+ * and no reason. Immutable.
  *
  * @param planned false if the node's speaker has crashed
  * @param proxies the node that answers for each IP in the absent node's name

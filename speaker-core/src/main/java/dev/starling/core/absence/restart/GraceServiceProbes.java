@@ -35,7 +35,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the grace of a node whose applications, Pods or proxy rules have gone with its speaker.
+ * Ends the restart grace of a node whose applications, Pods or proxy rules have gone with its
+ * speaker.
+ *
+ * <p>During the <i>grace</i>, n1 keeps its IPs without a speaker as long as its kernel answers ARP.
+ * Suppose that a script stops everything on n1 and flushes its rules, but leaves the host running.
+ * The kernel still answers, so without this class clients would be sent to a node that serves
+ * nothing, until the grace ends. See {@code
+ * GraceProbesSimTest.allPeersEndTheGraceOfANodeWhoseRulesHaveGone}.
  *
  * <p>The member that has probed the node before goes on with the same probes, so a policy that
  * refuses them proves nothing. The proof is that the node's kernel answers, all ports that it has
@@ -87,7 +94,10 @@ public final class GraceServiceProbes implements Part, FieldSource {
   private ServiceProbePlan plan = ServiceProbePlan.NONE;
   private Set<String> withOnClaim = Set.of();
 
-  /** The probes of those ports of an absent node that would fall silent together. */
+  /**
+   * The probes of those ports of an absent node that would fall silent together. A <i>control</i>
+   * shows that a move would help: the Service works through this node, or another host can serve.
+   */
   private final class Check {
     final List<PeerPort> ports;
 

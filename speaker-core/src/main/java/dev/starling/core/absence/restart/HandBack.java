@@ -13,8 +13,14 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * The answers that a proxy keeps after a grace. The restarted speaker claims its IPs only when it
- * has read all acknowledgements, so the proxy answers until it hears that speaker announce them.
+ * The answers that a proxy keeps after a restart grace, until the restarted speaker answers itself.
+ *
+ * <p>While n1's speaker restarts, the <i>proxy</i> n2 answers ARP for n1's IPs with n1's MAC
+ * address. The grace ends when the new speaker describes itself as settled. But that speaker claims
+ * its IPs only when it has read all acknowledgements, which takes long on a busy host. If n2
+ * stopped at once, new clients would get no answer in between. So n2 goes on until it hears the IPs
+ * announced, until an IP gets another owner, or for 8 s at most. See {@code HandBackTest} and
+ * {@code HandBackSimTest.theProxyAnswersUntilTheRestartedSpeakerDoes}.
  */
 final class HandBack {
   private record Answer(String owner, Map<String, MacAddress> byLink) {}

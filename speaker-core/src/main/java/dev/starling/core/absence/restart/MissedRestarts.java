@@ -26,9 +26,21 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The owners that restart without a grace, because this speaker or a peer was cut off when they
- * left. While no other node has served their IPs, those stay free for the next speaker, which
- * learns its holds from this speaker. The grace resumes once all candidates agree on that.
+ * Keeps the IPs of an owner that restarts without a grace, because this speaker or a peer was cut
+ * off when it left.
+ *
+ * <p>In a <i>restart grace</i> the peers answer in the name of a node whose speaker restarts. That
+ * needs all candidates to agree. Suppose that n1 restarts while n3 is down, and n3 then returns. n3
+ * has not seen n1 leave, so the merge ends the grace. Without this class a standby would then claim
+ * the IPs, and be promoted in the place of a healthy n1, seconds before n1's speaker is back. The
+ * scripts {@code standby-returns-in-a-restart}, {@code merge-ends-a-grace} and {@code
+ * two-crashes-and-a-witness} show that.
+ *
+ * <p>So the IPs are <i>reserved</i>: no node claims them, and none answers for them. A speaker that
+ * saw n1 leave declares that in its {@link RestartField}, from which n3 learns to wait, and n1's
+ * next speaker learns which IPs it had. The wait ends when that speaker has settled, when another
+ * host announces one of the IPs, or when the time is up. Once all candidates have declared the
+ * restart, the ordinary grace resumes ({@link #resume}).
  */
 final class MissedRestarts {
   /** No node probes such a host, so the wait for its next speaker is short. */
@@ -40,6 +52,8 @@ final class MissedRestarts {
   private final NodeRecords nodes;
   private final SortedMap<Long, List<ServiceIp>> declared = new TreeMap<>();
   private Map<ServiceIp, String> owners = Map.of();
+
+  /** Until when a peer's report of a restart makes this speaker wait, after the last merge. */
   private long mergeEndNanos = Instants.NEVER;
 
   /**
@@ -80,6 +94,7 @@ final class MissedRestarts {
     add(departed);
   }
 
+  /** Stores a missed grace. If the list is full, those of nodes that are still members give way. */
   private void add(MissedGrace departed) {
     Predicate<MissedGrace> present = it -> members.members().contains(it.departure.member());
     if (nodes.missedGraces().size() >= RestartField.ABSENT_MAX && !present.test(departed)) {
@@ -124,7 +139,10 @@ final class MissedRestarts {
     return !merged && nodes.missedGraces().isEmpty();
   }
 
-  /** Derives the reservations. */
+  /**
+   * Ends the missed graces that are over, and reserves the IPs of the nodes that are still awaited:
+   * first of those that this speaker saw leave, and then of those that only its peers report.
+   */
   void update(long nowNanos) {
     declared.clear();
 
@@ -258,6 +276,7 @@ final class MissedRestarts {
     return !members.descriptionOf(member).settled() && !members.descriptionOf(member).draining();
   }
 
+  /** Recomputes which IPs wait for each node, if the election has changed. */
   @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
   private void followOwners() {
     if (owners != table.owners()) {

@@ -5,15 +5,28 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 
-/** This speaker's own grace, and the steps of its planned restart. */
+/**
+ * This speaker's own restart grace, and the steps of its planned restart.
+ *
+ * <p>In a restart, n1's speaker leaves the group and keeps its IPs, and its peers answer in n1's
+ * name. They do that only if they know that it is a restart. If n1 just left, they would take it
+ * for a stop, and move its IPs. So n1 declares the restart, waits until all peers have acknowledged
+ * that or a second has passed, lingers for 0.1 s, and then leaves ({@code
+ * RestartSimTest.aRollingRestartMovesNoIpAndKeepsTheAddresses}).
+ *
+ * <p>If the grace is off, or the node drains, the request becomes an ordinary stop with a handover.
+ */
 final class OwnRestart {
-  /** The last of two speakers must have probed its witness before the other leaves. */
+  /** The peer of a pair is about to be alone, and needs this time to probe its witness first. */
   private static final long LINGER_NANOS = 100_000_000L;
 
   private final MemberTable members;
   private final DrainState drain;
   private int graceMillis;
+
+  /** When the wait for the acknowledgements ends; NEVER until a restart is requested. */
   private long acknowledgedByNanos = Instants.NEVER;
+
   private long leaveNanos = Instants.NEVER;
 
   OwnRestart(MemberTable members, DrainState drain) {

@@ -34,11 +34,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acts as the proxy of an absent node: answers ARP and NDP for its IPs with its MAC address, and
- * probes its kernel. The proxy of an IP is the node that the election would give it to, so the
- * rules that allow one owner also allow one proxy, and each proxy decides alone when the grace
- * ends. The proxy sends from its own MAC address, so that no switch learns the absent node on the
- * wrong port.
+ * Acts as the <i>proxy</i> of a node whose speaker restarts: answers ARP and NDP for its IPs with
+ * its MAC address, and probes its kernel.
+ *
+ * <p>While n1's speaker is gone, n1's kernel still serves the connections, but nothing on n1
+ * answers ARP for the service IPs. Without a proxy, new clients and those whose ARP entry expires
+ * could not reach n1, or the IPs would have to move. See {@code
+ * RestartSimTest.aRollingRestartMovesNoIpAndKeepsTheAddresses}.
+ *
+ * <p>The proxy of an IP is the node that the election would give it to, say n2. So the rules that
+ * allow one owner also allow one proxy, and n2 decides alone when the grace ends and it takes the
+ * IP itself. n2 answers only after n1's kernel has replied to a probe. It sends from its own MAC
+ * address, so that no switch learns n1 on the wrong port.
+ *
+ * <p>Each link has one table of such answers, so this class also publishes those for stalled peers.
  */
 public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final String node;
@@ -58,13 +67,17 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   /** Only a running speaker can announce the one route of such an IP. */
   private Set<ServiceIp> routedByOwner = Set.of();
 
+  /** The IPs whose proxy this node is, with the links on which it may answer. */
   private Map<ServiceIp, List<String>> answered = Map.of();
+
   private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
   private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
   private List<Map<String, Map<ServiceIp, MacAddress>>> lastStalled = List.of();
   private Map<ServiceIp, Assignment.Proxy> lastProxies = Map.of();
   private long election;
   private long revision;
+
+  /** Whether the table of answers must be built again. */
   private boolean stale;
 
   public ProxyAdvertiser(
@@ -153,6 +166,11 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     return revision + grace.revision();
   }
 
+  /**
+   * Returns the node that answers in the name of the absent {@code owner}, or null if the IP must
+   * move. The winner of the election must be able to: this node by sharing a link with the owner,
+   * and a peer by declaring the grace.
+   */
   @Override
   public @Nullable String proxyFor(
       IpRanking ranking,
@@ -221,6 +239,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     }
   }
 
+  /** Keeps the answers for the IPs whose grace has just ended; see {@link HandBack}. */
   private void handBack(Assignment next, long nowNanos) {
     for (ServiceIp ip : answered.keySet()) {
       ServicePlan service = next.services().apply(ip);
@@ -243,6 +262,9 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     return handBack.deadlineNanos();
   }
 
+  /**
+   * Takes the proxies of a new election, and probes each host on the links that this node needs.
+   */
   private void adopt(Assignment assignment, long listeningNanos) {
     Map<String, SortedMap<ServiceIp, String>> proxies = new HashMap<>();
     Map<ServiceIp, List<String>> elected = new HashMap<>();
@@ -273,7 +295,10 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     }
   }
 
-  /** The observers of a stalled proxy answer in its place, as they do for a stalled owner. */
+  /**
+   * The observers of a stalled proxy answer in its place, as they do for a stalled owner. The
+   * script {@code stalled-proxy} shows that.
+   */
   private boolean standsIn(Assignment.Proxy proxy, @Nullable ServicePlan service) {
     return silentProxies.contains(proxy.node())
         && service != null

@@ -12,7 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The restart field of a member's description.
+ * What a member declares about restarts, as a field of its description. {@link RestartGrace} writes
+ * it and reads those of the peers.
+ *
+ * <p>When n1 leaves the view, this field tells n2 whether that is a restart, and for how long n2 is
+ * to answer in n1's name. When n1's next speaker joins, n2's field tells it which IPs were kept for
+ * it. Without the field a planned restart would look like a stop, and the IPs would move.
  *
  * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting, 2 resuming),
  * the number of absent nodes (1 byte), and for each the hash of its name (8 bytes) and a list of

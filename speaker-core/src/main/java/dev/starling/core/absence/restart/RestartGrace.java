@@ -43,8 +43,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an owner keep its IPs while its speaker restarts. Each speaker declares its grace, its
- * restart and the graces that it honours in a {@link RestartField}.
+ * Lets an owner keep its IPs while its speaker restarts.
+ *
+ * <p>Suppose that n1's speaker is upgraded or crashes. n1's kernel and applications serve on, but
+ * n1 leaves the view. Without this part n2 would claim its IPs, which breaks their connections and
+ * may promote a standby, and they would move back seconds later. Instead n1 gets a <i>grace</i>: it
+ * stays the owner, and n2 answers ARP with n1's MAC address, as its <i>proxy</i>. {@code
+ * RestartSimTest} and {@code RestartIT} show that.
+ *
+ * <p>This class runs the following steps in order. Each speaker declares its grace, its restart and
+ * the graces that it honours in a {@link RestartField}.
  *
  * <ol>
  *   <li>{@link OwnRestart}: the old speaker declares its restart and leaves, or it crashes.
@@ -178,7 +186,12 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     return missed.isIdle() && absent.all().stream().noneMatch(it -> it.probes.isInDoubt());
   }
 
-  /** During a grace that this speaker has missed, its election takes the proxy for the owner. */
+  /**
+   * Suppose that this speaker started during n1's grace, and n1's proxy n2 now restarts too. The
+   * election here took n2 for the owner of n1's IPs, and an answer in n2's name would lead their
+   * clients to the wrong host. So this speaker answers only for the IPs that n2 has declared as
+   * held.
+   */
   private void doubtOwnership(InGrace peer) {
     if (waits.awaitsMissedGrace()
         && !peers.of(peer.node()).absent().isEmpty()

@@ -21,8 +21,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a restarted speaker gets its IPs back. It learns them from its restart file and from its
- * peers' declarations. It takes over their holds, so a failback that was not due stays delayed.
+ * How a restarted speaker gets its IPs back.
+ *
+ * <p>Suppose that n1 took an IP when the preferred n2 failed, and <i>holds</i> it because the
+ * failback is not due. n1's speaker then restarts. The new speaker knows nothing of the hold, so
+ * the election would give the IP to n2, and the restart would move it after all. The speaker
+ * therefore learns its IPs from the restart file that its predecessor wrote, and from the peers
+ * that kept them for it, and takes over their holds. See the script {@code holder-restarts}.
+ *
+ * <p>Until it has settled, its own election names a peer as the owner of those IPs. If that peer
+ * restarts just then, this speaker must not grant it a grace for them ({@link #excludeOwnIps});
+ * {@code RestartSimTest.aSpeakerWithoutARestartFileResumesItsIpsAlthoughTheirProxyRestarts} shows
+ * that.
  */
 final class Resumption {
   private final StepContext step;
@@ -47,7 +57,9 @@ final class Resumption {
   /** Like {@link #honoured}, but it lasts until this speaker's settling is in effect. */
   private boolean resuming;
 
+  /** Whether all peers were starting too, so that none can have claimed this node's IPs. */
   private boolean sawNoCandidate;
+
   private boolean hasSettled;
 
   Resumption(StepContext step, LocalNode self, OwnerTable table, Placement placement) {
@@ -146,6 +158,7 @@ final class Resumption {
         && members.others().stream().noneMatch(it -> members.descriptionOf(it).settled());
   }
 
+  /** Gives this node a hold on each IP that the file or a peer names. */
   private void inherit() {
     Set<ServiceIp> ips = new HashSet<>(holdsFromPeers);
     ips.addAll(restored == null ? List.of() : restored.owned());

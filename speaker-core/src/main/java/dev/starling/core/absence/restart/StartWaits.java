@@ -15,7 +15,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** The reasons for which restarts keep a new speaker from becoming a candidate. */
+/**
+ * The reasons for which restarts keep a new speaker from becoming a <i>candidate</i>, a member that
+ * may win IPs. During a <i>grace</i>, a node keeps its IPs while its speaker restarts.
+ *
+ * <ul>
+ *   <li>n3 starts during n1's grace, and so has none for n1. As a candidate it would take n1's IPs,
+ *       and run {@code onClaim} while n1 cannot run {@code onRelease}. It waits for the end of that
+ *       grace, for 30 s at most.
+ *   <li>n1's new speaker has joined, and its peers have yet to say which IPs they have kept for it.
+ *       As a candidate it would end its grace before it knows those IPs, and lose them to a node
+ *       that ranks higher.
+ *   <li>n1's new speaker is behind with its events, and could not claim in time; see {@link
+ *       CatchUp}.
+ * </ul>
+ *
+ * <p>Each wait has a limit, and applies only until the speaker first settles. {@code
+ * RestartSimTest} plays such starts.
+ */
 final class StartWaits {
   /** The default grace. A speaker that settles for much longer counts as stuck. */
   private static final long AWAIT_NANOS = 30_000_000_000L;

@@ -11,6 +11,14 @@ import java.util.TreeMap;
 
 /**
  * Tells from the segment that silent peers are not stalled, but run in a view without this speaker.
+ *
+ * <p>A peer whose speaker is silent while its host answers counts as stalled, and stays in the view
+ * for the stall grace of some seconds. But suppose that n2 and n3 have evicted n1. They stop
+ * sending to n1, and their hosts still answer, so to n1 both look stalled. n1 would keep its old
+ * view for the whole grace, and go on answering for IPs that n2 has claimed. A stalled speaker
+ * announces nothing, however. So if a silent peer announces an IP of n1, or one of another stalled
+ * peer, n1 concludes that it is evicted, and {@link StallGrace} ends the graces. See {@code
+ * ClusterSimTest.anEvictedOwnerDoesNotTakeItsPeersForStalled}.
  */
 final class EvictionSigns {
   /** An announcement of an IP by a member that is not its owner here. */
@@ -44,7 +52,10 @@ final class EvictionSigns {
     return takes;
   }
 
-  /** Forgets the takeovers, because they show only the eviction that this merge has ended. */
+  /**
+   * Forgets the takeovers, because they show only the eviction that this merge has ended. Otherwise
+   * they would end the grace of a peer that stalls just afterwards.
+   */
   void merged() {
     takeovers.clear();
   }

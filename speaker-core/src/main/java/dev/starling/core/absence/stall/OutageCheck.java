@@ -10,8 +10,18 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Probes the witnesses when the peers fall silent. If those are silent too, this host is cut off or
- * its switch pauses. Times are those of the listening clock.
+ * Probes the <i>witnesses</i>, usually the routers, when the peers fall silent together.
+ *
+ * <p>Suppose that the switch passes nothing for half a second. To each speaker all its peers seem
+ * to have died, so each would evict the others, and the cluster would fall apart and move its IPs.
+ * If the witnesses are silent too, the fault is this host's or the switch's. {@link StallGrace}
+ * then tells the failure detector, which suspects nobody while the check runs. The first reply of a
+ * witness ends the check, so the failover from a dead peer does not wait. Without a reply the check
+ * ends after three timeouts. See {@code OutageSimTest.aPauseOfTheSwitchChangesNoView} and the
+ * script {@code switch-pause}.
+ *
+ * <p>Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
+ * busy.
  */
 final class OutageCheck {
   private static final int ROUNDS_PER_TIMEOUT = 8;

@@ -6,7 +6,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The results of the latest elections. The maps are shared with the election, and not copied. */
+/**
+ * The results of the latest elections, so that {@link StallGrace} can tell which IPs a peer owned
+ * when it was last heard.
+ *
+ * <p>Suppose that n1's speaker stalls, and n3 drains or dies a moment later, before n2 has noticed
+ * the stall. n2's election gives n3's IPs to n1, which cannot claim them. By the present owners
+ * alone, n2 would answer for those IPs with n1's MAC address throughout the stall grace, although
+ * n1 has never set them up. The owners of a moment ago show that they are new, and need a running
+ * speaker.
+ *
+ * <p>The maps are shared with the election, and not copied.
+ */
 final class OwnerHistory {
   private static final int KEPT_MAX = 4;
 

@@ -15,9 +15,17 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The stalled peers whose hosts still serve. A view may evict one before the end of its grace,
- * because another node's IPs need a running speaker. Its own IPs then stay reserved, and the
- * successor of each goes on answering in its name.
+ * The stalled peers whose hosts still serve, also after a view has evicted them.
+ *
+ * <p>Suppose that n1's speaker stalls, and n3 fails meanwhile. n3's IPs would go to n1, which
+ * cannot claim them, so the members evict n1 before the end of its <i>stall grace</i>. But n1's
+ * host still serves n1's own IPs. Without this class the eviction would move those too, and promote
+ * a standby in the place of a healthy primary. So they stay reserved for n1 until its grace would
+ * have ended, and the node that is next in line for each goes on answering ARP with n1's MAC
+ * address. The scripts {@code two-successors} and {@code failed-check-beside-a-stall} show that.
+ *
+ * <p>The answers end early if n1's host stops answering, n1 returns, or another host announces the
+ * IP.
  */
 final class ServingPeers {
   private final OwnerTable table;

@@ -13,7 +13,17 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An observed member whose speaker is silent. */
+/**
+ * What this speaker knows of one member whose heartbeats have stopped. {@link StallGrace} creates
+ * it at the first late heartbeat; {@link ServingPeers} may keep it past the member's eviction.
+ *
+ * <p>If n1's speaker is silent while its host answers, n1 keeps its IPs for the <i>stall grace</i>,
+ * and n2 answers ARP in its name. For that n2 must know which IPs n1 really serves, which MAC
+ * address has answered on each link, and how near the end of the grace is. Without this record n2
+ * would send clients to n1 for IPs that n1 never claimed, over a link that has failed, or after
+ * another node has taken over. See {@code
+ * StallSimTest.aStalledNodeWhoseServiceLinkFailsLosesItsIps}.
+ */
 final class SilentPeer {
   /** What this speaker has told the detector about its grace. */
   enum Grace {
@@ -132,11 +142,15 @@ final class SilentPeer {
             on -> servedLinks.contains(on.getKey()) && on.getValue().unanswered() > misses / 2);
   }
 
-  /** Until that time, a pause of the switch may explain its missed probes. */
+  /**
+   * Until that time, a pause of the switch may explain its missed probes. See the script {@code
+   * switch-pause-in-a-stall}.
+   */
   void excuseMisses(long untilNanos) {
     excusedUntilNanos = untilNanos;
   }
 
+  /** Whether its host has stopped answering on a link where it owns an IP, and has no excuse. */
   boolean hasSilentLink(int misses, long listeningNanos) {
     return (excusedUntilNanos == Instants.NEVER
             || Instants.hasCome(excusedUntilNanos, listeningNanos))

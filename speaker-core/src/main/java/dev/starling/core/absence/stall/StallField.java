@@ -11,8 +11,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's {@code detection.stallGrace} on the wire: milliseconds in two bytes; absent if off.
- * Four bytes of a node's hash follow for each observed host that the member cannot probe.
+ * What a member declares about the <i>stall grace</i>, the time for which a node with a silent
+ * speaker and a running host keeps its IPs. {@link StallTerms} writes and reads it.
+ *
+ * <p>Suppose that n1 is set to 3 s and n2 to 1 s. n1 must not count on its peers to wait for 3 s,
+ * because n2 would evict it sooner. With this field all members use the shortest setting ({@code
+ * StallSimTest.theShortestGraceOfAllMembersApplies}). It also names the hosts that the member
+ * cannot probe, so that their status can say why they would get no grace.
+ *
+ * <p>On the wire: {@code detection.stallGrace} as milliseconds in two bytes; the field is absent if
+ * that is off. Four bytes of a node's hash follow for each observed host that the member cannot
+ * probe.
  *
  * @param unprobed the low four bytes of those hashes
  */

@@ -40,10 +40,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The speaker's part of the stall grace. The detector keeps a stalled peer in the view, so the
- * election does not change. This class follows each silent peer and probes its host. It revokes a
- * grace that would leave an IP unserved. {@link StallTerms} sets the detector's policy, and {@link
- * StallProxies} answers ARP and NDP with the peer's MAC address.
+ * Lets a node keep its IPs while its speaker is <i>stalled</i>: silent, although its host runs.
+ *
+ * <p>Suppose that n1's speaker stands still for a second in a garbage collection. Its kernel serves
+ * on, so an eviction would move its IPs and break their connections for nothing. The failure
+ * detector therefore keeps n1 in the view for the <i>stall grace</i>, and the election does not
+ * change. This class is the core's part of that, on each peer that watches n1:
+ *
+ * <ul>
+ *   <li>It probes n1's host by ARP or NDP, which passes firewalls, and tells the detector the
+ *       results. Without them a host that drops pings would get no grace.
+ *   <li>It answers ARP and NDP with n1's MAC address ({@link StallProxies}), or new clients would
+ *       wait.
+ *   <li>It revokes a grace that would leave an IP unserved: n1's service link is dead, n1 has won
+ *       an IP that it cannot claim, or n1 in fact runs and has evicted this speaker ({@link
+ *       EvictionSigns}).
+ *   <li>It tells the detector when the silence may be a pause of the switch ({@link OutageCheck}).
+ * </ul>
+ *
+ * <p>{@link StallTerms} sets the length of the grace. See {@code StallSimTest} and {@code
+ * OutageSimTest}.
  */
 public final class StallGrace implements ElectionPart, RoutinePart, FieldSource {
 
@@ -123,7 +139,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
         && silent.values().stream().noneMatch(peer -> peer.stalled);
   }
 
-  /** See {@link ServingPeers}. */
+  /** Reserves the IPs of the stalled peers that the view evicts early; see {@link ServingPeers}. */
   public void reserveForEvicted(View view, long nowNanos) {
     serving.viewInstalled(view, terms.uniqueRoutes(), missLimit(), nowNanos);
   }
@@ -221,6 +237,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     return wasStalled || isAnyPeerSilent();
   }
 
+  /** Begins to follow a peer whose heartbeat is late. */
   private SilentPeer watch(MemberId member, long sinceNanos, long nowNanos) {
     // The speaker may have run for up to an interval after its last heartbeat.
     var peer =
@@ -328,6 +345,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     }
   }
 
+  /** Probes each silent peer's host, and revokes the graces that must end. */
   private void review(boolean draining, long nowNanos, StepEffects out) {
     boolean evicted =
         eviction.review(linkChecks.isUnheard(), guard.isSparse() && !draining, nowNanos);
@@ -360,7 +378,10 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     }
   }
 
-  /* The detector waits for this, because a firewall may drop its pings. */
+  /**
+   * Tells the detector that a host answers on no link. It waits for this before it reports the
+   * peer, because a firewall may drop its pings (script {@code firewall-beside-slow-observers}).
+   */
   private void reportSilentLinks(SilentPeer peer, long nowNanos, StepEffects out) {
     boolean before = peer.linksSilent;
     peer.linksSilent =

@@ -26,8 +26,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for which IPs of stalled peers this speaker answers. It also finds the IPs that cannot
- * wait, and sets {@link SilentPeer#neededNanos} for them.
+ * Decides for which IPs of stalled peers this speaker answers, and which IPs cannot wait.
+ *
+ * <p>While n1's speaker is <i>stalled</i>, its host serves on and n1 keeps its IPs, but nothing on
+ * n1 answers ARP. Without this class new clients would wait until the stall ends. So n2 and n3
+ * answer with n1's MAC address, for the IPs that n1 owned when it was last heard ({@code
+ * StallSimTest.aStallOfAnyNodeMovesNothingAndNewClientsAreServed}). When n1 may be evicted at any
+ * moment, and for a unique IP, only the <i>successor</i> answers, the node that would own the IP
+ * next. A late answer of another node would lead clients back to n1.
+ *
+ * <p>Some IPs need a running speaker: one that n1 has won during its stall, or one that a draining
+ * node must hand to n1. They would have no owner for the rest of n1's grace. For those this class
+ * sets {@link SilentPeer#neededNanos}, at which {@link StallGrace} revokes the grace. See the
+ * script {@code stop-beside-a-stall}.
  */
 final class StallProxies {
   /** The inputs of the proxy answers, apart from the silent peers. */
@@ -112,6 +123,7 @@ final class StallProxies {
     }
   }
 
+  /** Adds the answers for a peer within its grace, and finds when an IP needs that grace to end. */
   private void proxyFor(SilentPeer peer, Input now, @Nullable NodeFacts self, long nowNanos) {
     SortedMap<String, NodeFacts> all = members.facts(Description.UNKNOWN);
     all.compute(node, (_, _) -> self);
@@ -165,6 +177,7 @@ final class StallProxies {
         && silent.size() >= members.others().size();
   }
 
+  /** Adds the answers for a peer whose grace was cut short, or that has only just resumed. */
   private void proxyAsSuccessor(SilentPeer peer, Input now, SortedMap<String, NodeFacts> facts) {
     for (ServiceIp ip : peer.servedIps()) {
       IpRanking ranking = table.rankings().get(ip);

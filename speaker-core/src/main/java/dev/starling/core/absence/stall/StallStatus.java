@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The stalls that this speaker has observed. Immutable.
+ * The stalls of peers that this speaker has observed, and the stall grace that it would get itself.
+ * {@link StallGrace} writes it for the status and the metrics. Immutable.
+ *
+ * <p>A <i>stall</i> is a silence of a speaker whose host still answers. Within the grace it changes
+ * no view and moves no IP, so without this list an operator would not see that a node keeps
+ * stalling, or that a firewall denies it the grace.
  *
  * @param graceNanos the grace that the members have agreed on for this speaker; 0 for none
  * @param obstacle why it is 0 or would not apply; empty if it applies

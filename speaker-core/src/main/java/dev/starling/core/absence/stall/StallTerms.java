@@ -21,7 +21,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The stall grace on which the members agree, and what keeps this node from getting it. */
+/**
+ * The length of the <i>stall grace</i> on which the members agree, and what keeps this node from
+ * getting it. During that grace a node with a silent speaker and a running host stays in the view.
+ *
+ * <p>A speaker also relies on the grace itself: while its peers are stalled, it goes on answering,
+ * because they will not evict it before the grace has passed. If n1 counted on 3 s while n2 evicts
+ * after 1 s, both could answer for one IP. So each member declares its setting in a {@link
+ * StallField}, and this class gives the failure detector the shortest ({@code
+ * StallSimTest.theShortestGraceOfAllMembersApplies}).
+ *
+ * <p>A kernel's reply to a probe can be forged. With a unique service and more than two nodes, the
+ * lease is therefore <i>sealed</i>: only authenticated heartbeats renew it.
+ */
 final class StallTerms {
   private final StepContext step;
   private final MemberTable members;
@@ -37,7 +49,10 @@ final class StallTerms {
   private Set<MemberId> withoutEcho = Set.of();
   private @Nullable List<Byte> field;
 
-  /** Their one route needs the owner's lease, so the owner gets no grace. */
+  /**
+   * The unique IPs that only their owner announces by BGP. Their one route needs the owner's lease,
+   * so the owner gets no grace.
+   */
   private Set<ServiceIp> uniqueRoutes = Set.of();
 
   StallTerms(StepContext step, MemberTable members, LinkChecks linkChecks, UniqueGuard guard) {
@@ -132,7 +147,10 @@ final class StallTerms {
     sealedLease = unique && changed.plan().expected().size() > 2;
   }
 
-  /* More than half of the observers evict a member. */
+  /**
+   * Returns why this node would get no grace, or "". More than half of the observers evict a
+   * member, so it needs half of them to reach its host.
+   */
   private String probeObstacle() {
     List<String> unable = StallField.unableToProbe(step.node(), peerFields);
     return unable.isEmpty() || 2 * unable.size() <= guard.observerCount()

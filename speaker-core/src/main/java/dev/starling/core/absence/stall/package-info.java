@@ -1,6 +1,11 @@
 /**
- * Keeps the IPs of a peer in service while its speaker is stalled
- * (docs/explanation/design-detection.md).
+ * Keeps the IPs of a peer in service while its speaker is <i>stalled</i>: it sends no heartbeats,
+ * as in a garbage collection, while its kernel still answers probes. Pure.
+ *
+ * <p>For the time of the <i>stall grace</i>, the failure detector keeps such a peer in the view.
+ * The peer's <i>observers</i>, the members that watch its heartbeats, probe its host and answer ARP
+ * with its MAC address. {@code StallGrace} runs that; see also docs/explanation/stalls.md. The
+ * <i>successor</i> of an IP is the node that would own it next.
  *
  * <p>When the IPs may move at any moment, only each IP's successor answers for it: in the last 0.2
  * s of the grace, after a crash, and once the host misses probes. An observer that joined during a

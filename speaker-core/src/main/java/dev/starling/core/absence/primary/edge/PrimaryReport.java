@@ -4,7 +4,14 @@ import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
 import java.util.Map;
 
-/** What the edges tell the core about the services that have a primary. */
+/**
+ * What the daemon's threads tell the core about the services that have a primary.
+ *
+ * <p>The core does no I/O. It asks for it by a {@link PrimaryRequest}, and learns the result only
+ * from these reports: that a term is on the disk, a host has answered, or a fence has ended. Each
+ * promotion waits for some of them, so without them no host would be promoted. {@code Primaries}
+ * reads them.
+ */
 public sealed interface PrimaryReport {
   /**
    * The settings that the plan lacks. They precede the first plan, and follow each reload.

@@ -6,7 +6,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the core asks of the edges for the services that have a primary. */
+/**
+ * The I/O that the core asks of the daemon's threads for the services that have a primary. The
+ * results return as {@link PrimaryReport}s.
+ *
+ * <p>The core may not block or touch the network, but a safe promotion needs both: the term must be
+ * on the disk first, and the old primary's host must be probed or switched off. Without these
+ * requests a boot would forget promotions, and a host that is cut off could not be told from a dead
+ * one.
+ */
 public sealed interface PrimaryRequest {
   /**
    * Replace the term file, and post {@link PrimaryReport.Stored} once a power cut cannot undo that.

@@ -1,7 +1,9 @@
 package dev.starling.core.absence.primary.edge;
 
 /**
- * This host's part in a service that has a primary.
+ * This host's part in a service that has a primary, as the status shows it. {@code ReplicaFindings}
+ * writes it. The owner of an IP says nothing about the standbys; only from this can an operator see
+ * whether one would be promoted if the primary failed.
  *
  * @param role {@code starting}, {@code standby}, {@code promoting}, {@code primary}, {@code
  *     demoting} or {@code undemoted}

@@ -10,8 +10,16 @@ import dev.starling.election.ServiceIp;
 import java.util.List;
 
 /**
- * One link of this host, and its witnesses. It keeps its last addresses and witnesses, because a
- * link that goes down loses its routes, and must not be excused from the tie by that.
+ * One link of this host, and whether its <i>witnesses</i>, usually the routers, still answer.
+ *
+ * <p>When a pair splits, a host may be or become the primary only while its witnesses answer
+ * without a break. Suppose that n1's cable is pulled. The link loses its addresses and routes, and
+ * so its witness. If n1 then counted as a host without a witness, it would stay the primary while
+ * n2 is promoted. So the link keeps its last addresses and witnesses.
+ *
+ * <p>A witness that is gone for good would block every tie. It is therefore <i>excused</i> after 3
+ * s of silence, but only while this host has a quorum, so that the peers learn of it. See {@code
+ * PrimaryHostProbesTest.aSilentWitnessIsExcusedOnlyWhileThePeersAreThere}.
  */
 final class OwnLink {
   /** A reply counts this long. */
@@ -33,7 +41,10 @@ final class OwnLink {
   boolean present = true;
   private List<LinkAddress> addresses = List.of();
   private List<ServiceIp> witnesses = List.of();
+
+  /** Whether the witness counts in a tie. */
   private boolean witnessed;
+
   private long excusedNanos = Instants.NEVER;
 
   private long heardNanos;

@@ -19,10 +19,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This host's links: the cards that its peers probe, and the witnesses that decide a tie.
+ * This host's links: the cards that its peers probe, and the witnesses that decide a tie. In a
+ * <i>tie</i> each side of a split has half of the hosts, and only one whose <i>witnesses</i>,
+ * usually the routers, answer may have the primary.
  *
- * <p>Suppose that n1 and n2 share two networks, and each loses its port on another one. Both still
- * reach a witness. A host therefore wins a tie only if the witnesses of all its links answer.
+ * <p>Suppose that n1 and n2 share two networks, and each loses its port on another one. They no
+ * longer hear each other, and both still reach a witness. If one witness were enough, both would be
+ * the primary. A host therefore wins a tie only if the witnesses of all its links answer ({@code
+ * PrimaryHostProbesTest.aTieNeedsTheWitnessesOfAllLinks}).
+ *
+ * <p>The host also declares an address on each link ({@link #cards}), so that its peers take it for
+ * dead only if it is silent on all of them.
  */
 final class OwnLinks {
   private final LinkTable table;

@@ -16,8 +16,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens for one peer's host. Its kernel answers echoes and ARP even if its speaker hangs, and its
- * speaker sends echoes while it misses this one.
+ * Listens for one peer's host, and measures how long it has been silent.
+ *
+ * <p>Suppose that the primary n1 leaves the view. Its speaker may hang, or only the path of the
+ * heartbeats may be broken, while its database accepts writes. If n2 went by the view, there would
+ * be two primaries. So n2 probes each of n1's cards, and is promoted only after none has answered
+ * for the whole delay ({@code PrimarySimTest.aHostThatAnswersKeepsItsPrimaryWithoutASpeaker}).
+ *
+ * <p>n1's kernel answers echoes and ARP even if its speaker hangs, and its speaker sends echoes
+ * while it misses n2. A reply to an echo also shows that n1 hears this host ({@link #hearsUs}), by
+ * which a primary knows that its standby is not counting silence.
  */
 public final class PrimaryHostProbe {
   /** A reply shows for this long that the peer hears this host. One lost echo fits in. */
@@ -146,8 +154,9 @@ public final class PrimaryHostProbe {
   }
 
   /**
-   * See {@link Peer.Setup#observable}. If the only path leads through routers, a split between them
-   * leaves each host with its witness, and looks just like the peer's death.
+   * Whether the peer's silence proves anything in a tie: this host must be able to hear it wherever
+   * it has a witness. If the only path leads through routers, a split between them leaves each host
+   * with its witness, and looks just like the peer's death.
    */
   public boolean isObservable() {
     if (cards == null) {

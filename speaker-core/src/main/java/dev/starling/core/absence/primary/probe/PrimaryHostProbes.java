@@ -20,7 +20,21 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Decides when the peers' hosts and the witnesses are probed, and hands the replies out. */
+/**
+ * Decides when the peers' hosts and this host's witnesses are probed for the sake of a primary, and
+ * hands the replies to each {@link PrimaryHostProbe}.
+ *
+ * <p>A standby is promoted when the primary's host has been silent for {@code takeoverDelay}.
+ * Suppose that the standby n2 is itself cut off or paused for that long. It would hear nothing
+ * either, and be promoted beside a healthy n1. So a silence counts only while n2 runs, and has a
+ * majority, or half of the hosts and no silent <i>witness</i> (usually the router). Otherwise it
+ * begins again.
+ *
+ * <p>The probes run only while a decision depends on them. They also carry this host's notices of
+ * its own demotions. While all is well, the cards behind a router are tested every 10 s, because a
+ * firewall there would make a living host look dead. See {@code PrimaryHostProbesTest} and {@code
+ * PrimarySimTest.theWitnessDecidesATieOfFour}.
+ */
 public final class PrimaryHostProbes {
   /** While probes are under way, the replies are collected this often. */
   public static final long TICK_NANOS = 100_000_000L;

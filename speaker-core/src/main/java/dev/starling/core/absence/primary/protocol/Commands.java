@@ -3,7 +3,14 @@ package dev.starling.core.absence.primary.protocol;
 import dev.starling.core.step.time.Instants;
 
 /**
- * The commands of a service on one host, and when the next attempt is due.
+ * Which command of a service runs on one host, {@code onClaim} to promote or {@code onRelease} to
+ * demote, and when the next attempt is due. It is part of the {@link State}.
+ *
+ * <p>Suppose that n2's {@code onClaim} fails. Without a repetition one passing fault would leave
+ * the service without a primary, and with endless ones a broken n2 would keep it from a working n3.
+ * So the pauses double, and after three failures n2 gives up and is only the last resort for a
+ * minute ({@code PrimarySimTest.aFailedPromotionIsRepeatedAndThenTheNextHostGetsItsTurn}). A failed
+ * {@code onRelease} is repeated every 10 s, because the application may still accept writes.
  *
  * @param failures the attempts in a row that have not given a healthy primary
  * @param waitNanos the time until the next attempt

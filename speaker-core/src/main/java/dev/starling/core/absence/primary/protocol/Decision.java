@@ -4,7 +4,12 @@ import dev.starling.core.absence.primary.protocol.Commands.Command;
 import java.util.List;
 
 /**
- * The result of a step.
+ * The result of one step of the {@link PrimaryMachine}, for one service on one host.
+ *
+ * <p>The machine is a pure function, so that a checker can run it through every order of faults. It
+ * therefore runs no command and sends nothing, and this record is all that it can do. {@code
+ * Primaries} carries it out: it stores the state's memory, tells the peers, runs the command, and
+ * probes or fences the named hosts.
  *
  * @param report what to tell the members
  * @param command what to run now, in place of any command that still runs

@@ -3,7 +3,12 @@ package dev.starling.core.absence.primary.protocol;
 import java.util.List;
 
 /**
- * All that a step of the {@link PrimaryMachine} depends on.
+ * All that a step of the {@link PrimaryMachine} depends on, when it decides whether to promote or
+ * demote one service on this host.
+ *
+ * <p>The machine reads no clock, socket or file. {@code Primaries} fills this record from the
+ * running speaker, and {@code PrimaryCheckerTest} from a model of the hosts. If the machine read
+ * anything else, the checker could not run the real rules through every order of faults.
  *
  * @param peers all other hosts of the cluster
  * @param leased whether the members have heard this host within the timeout

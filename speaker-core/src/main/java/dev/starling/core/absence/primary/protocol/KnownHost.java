@@ -3,7 +3,12 @@ package dev.starling.core.absence.primary.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host knows of another one.
+ * What a host knows of another one, as an input of the {@link PrimaryMachine}.
+ *
+ * <p>Before n2 is promoted, it must rule out that n1 is still the primary. The view cannot tell it
+ * that, because n1 may be cut off and serve on. So the machine gets one of these for every host of
+ * the cluster, also for the absent ones: what it said last, whether it has confirmed its demotion,
+ * and how long its host has been silent. {@link Rivals} judges them.
  *
  * @param report its last report, also from before it left; null if this speaker never had one
  * @param candidate whether the settings let it be the primary

@@ -1,7 +1,12 @@
 package dev.starling.core.absence.primary.protocol;
 
 /**
- * What a host keeps on its disk about one service, so that a boot forgets no promotion.
+ * What a host keeps on its disk about one service, so that a boot forgets no promotion. A
+ * <i>term</i> numbers a promotion.
+ *
+ * <p>Suppose that n2 was promoted while n1 was off, and then all hosts lose their power. Without
+ * this record n1 could be promoted with its old data, and n2's writes would be lost. With it, each
+ * majority has a host that knows n2's term, and refuses n1; see {@link TermHistory}.
  *
  * @param promised the last term that this host has voted for. It cannot know whether that promotion
  *     took place, so it assumes so until the holder says otherwise

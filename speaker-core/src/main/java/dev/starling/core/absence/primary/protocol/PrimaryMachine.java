@@ -11,10 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one host promotes and demotes the application of one service.
+ * Decides when one host promotes and demotes the application of one service, such as a database.
  *
- * <p>The election of the IPs only chooses a host. That host then bids for a term, the members vote,
- * and it stores the term and runs {@code onClaim}. Two invariants hold:
+ * <p>The election of the IPs has no memory, and takes silence for death. If it promoted by itself,
+ * a partition between the primary n1 and n2 would give two primaries, and an n1 that boots with old
+ * data would replace its successor. So the election only chooses a host. That host then <i>bids</i>
+ * for a <i>term</i>, the next number of a promotion. The members vote, and it stores the term and
+ * runs {@code onClaim}. Two invariants hold, which {@code PrimaryCheckerTest} checks for every
+ * order of a few faults:
  *
  * <ol>
  *   <li>One writer: no two hosts are the primary at once. See {@link Rivals}.
@@ -22,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  *       of the later primary. See {@link TermHistory}.
  * </ol>
  *
- * <p>An instance lasts for one {@link #step}, which is a pure function.
+ * <p>A primary is <i>backed</i> while no rival can be promoted, and <i>sole</i> while its only peer
+ * cannot be promoted without its vote. An instance lasts for one {@link #step}, which is a pure
+ * function; {@link State} explains the fields.
  */
 public final class PrimaryMachine {
   /** After a pause, the heartbeats get this long to show that no peer has taken over. */
@@ -169,6 +175,7 @@ public final class PrimaryMachine {
     }
   }
 
+  /** A new speaker takes over a primary that its predecessor has left, without a demotion. */
   private void inherit() {
     if (!facts.self().candidate() && role == Role.STARTING) {
       role = Role.STANDBY;
@@ -354,6 +361,10 @@ public final class PrimaryMachine {
     return facts.election() == Election.CHOSEN && unbackedNanos == 0 && !facts.self().leaving();
   }
 
+  /**
+   * Counts how long this primary has been unable to rule a rival out. The count begins at 1 ns,
+   * since 0 means backed, or with the length of a pause, in which a peer may have taken over.
+   */
   private void countUnbackedTime() {
     Facts.Time time = facts.time();
     if (facts.election() != Election.YIELD_SOON && rivals().isBacked()) {

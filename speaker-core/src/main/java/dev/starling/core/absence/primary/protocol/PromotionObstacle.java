@@ -1,7 +1,12 @@
 package dev.starling.core.absence.primary.protocol;
 
 /**
- * Why a host is not promoted yet.
+ * Why the host that the election has chosen is not promoted yet.
+ *
+ * <p>A host neither bids nor votes while it has an obstacle, such as an old primary whose host
+ * still answers. The reason also travels to the members and into the status, and {@code FENCE}
+ * starts the fence command. With a bare yes or no, an operator would see a service without a
+ * primary, and not whether to wait, repair a host or run {@code starling promote}.
  *
  * @param peer the host that the reason is about, or empty
  */

@@ -1,7 +1,13 @@
 package dev.starling.core.absence.primary.protocol;
 
 /**
- * What a host tells the members about one service.
+ * What a host tells the members about one service with a primary. The {@link PrimaryMachine} writes
+ * it in each step, and reads those of the peers.
+ *
+ * <p>The protocol has no other message. n2 asks for votes by showing a {@code bid}, n3 votes by
+ * showing a {@code vote}, and the old primary n1 confirms its demotion by showing the role of a
+ * standby. Each report is the whole state, so a lost or repeated one does no harm. Without the
+ * reports no host could know that the others have stopped, or whose data is the newest.
  *
  * @param chosen whether the election has chosen this host
  * @param bid the term for which it asks for votes, or {@link Term#NONE}

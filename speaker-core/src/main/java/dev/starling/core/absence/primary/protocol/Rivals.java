@@ -20,7 +20,26 @@ import java.util.function.Predicate;
  * Exactly half of the hosts are a quorum only with a witness that has answered without a break.
  * While n1 has such a witness, the other half either hears n1 through it or has lost it.
  */
-/** Judges the other hosts: whether one may be the primary, and whether one may become it. */
+/**
+ * Judges the other hosts: whether one may be the primary, and whether one may become it. These are
+ * the rules Proof, Tie and Stay, which together keep a partition or a hung speaker from giving a
+ * database two primaries. {@code PrimaryCheckerTest.eachRuleIsNeeded} shows a bad history without
+ * each.
+ *
+ * <p><b>Proof.</b> Suppose that n1 is the primary. A successor needs the votes of a quorum, and
+ * each voter wants its own proof that n1 has stopped. The only proof that n1 does not give or
+ * suffer itself is silence: the voter has not heard n1's host for the whole {@code takeoverDelay}.
+ *
+ * <p><b>Stay.</b> n1 therefore counts the hosts that may not hear it. While those cannot form a
+ * quorum it is <i>backed</i>, and stays. Otherwise it demotes itself after 0.7 of the delay, before
+ * any has its proof.
+ *
+ * <p><b>Tie.</b> Exactly half of the hosts are a quorum only with a <i>witness</i>, usually the
+ * router, that has answered without a break. While n1 has such a witness, the other half either
+ * hears n1 through it or has lost it.
+ *
+ * @param watch whether this host can have missed a promotion since it last had a quorum
+ */
 record Rivals(Facts facts, Memory memory, Watch watch) {
   /** A host that was heard this recently still answers. */
   private static final long ANSWERS_NANOS = 1_000_000_000L;
@@ -189,8 +208,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
       return true;
     }
     // n1's port is dead, and it still hears n2 on a second network. n2 can do nothing without
-    // proof,
-    // so n1 gives way.
+    // proof, so n1 gives way.
     if (!facts.network().reachesClients()
         && count(peer -> peer.candidate() && peer.silence().hearsUs()) > 0) {
       return false;

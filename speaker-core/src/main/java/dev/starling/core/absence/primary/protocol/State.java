@@ -3,8 +3,14 @@ package dev.starling.core.absence.primary.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one host for one service. It has durations and no instants, so that equal situations
- * are equal states.
+ * The state of one host for one service with a primary: all that the {@link PrimaryMachine} carries
+ * from one step to the next. Only {@code memory} outlasts the speaker.
+ *
+ * <p>It has durations and no instants, so that equal situations are equal states. Otherwise {@code
+ * PrimaryCheckerTest} could not recognise a state that it has explored, and would never end.
+ *
+ * <p>{@link #atStart} decides what a new speaker assumes. If its predecessor in this boot left a
+ * primary, it inherits that role, so a restart of the speaker demotes no database.
  *
  * @param memory what belongs on the disk
  * @param soleOnDisk whether the disk may still say {@link Memory#sole}

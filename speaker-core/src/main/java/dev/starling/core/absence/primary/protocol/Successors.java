@@ -8,8 +8,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Narrows the election of a service down to the hosts that can be promoted. It reads only what the
- * members report, so all of them choose the same host.
+ * Narrows the election of a service down to the hosts that can be promoted to its primary.
+ *
+ * <p>Suppose that n1 ranks first, but has missed a promotion. The plain election would choose it
+ * again and again, the voters would refuse it, and the fit n2 would never get its turn. So unfit
+ * hosts are left out, and those whose {@code onClaim} keeps failing come last. The operator's
+ * choice, or else an interrupted primary, comes first. The class reads only what the members
+ * report, so all of them choose the same host.
  *
  * @param first the hosts that win whatever their rank
  * @param failing those that win only if no other can

@@ -3,6 +3,11 @@ package dev.starling.core.absence.primary.protocol;
 /**
  * The number of a promotion, and the host that it promotes. The number grows whenever another host
  * is promoted.
+ *
+ * <p>Terms put the primaries of a service in order without a clock. If n1 last served in term 1,
+ * and a voter knows of term 2, then n1 lacks the writes of that term. Without the numbers a
+ * returning n1 could not be told from an up-to-date standby, and its promotion would lose those
+ * writes.
  */
 public record Term(long number, String holder) {
   /** The term before the first promotion. */
