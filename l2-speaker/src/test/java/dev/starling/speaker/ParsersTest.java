@@ -182,7 +182,7 @@ class ParsersTest {
           Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
           Map.entry("dev.starling.netfilter.gateway.GatewayLayout", "masks an IPv4 address"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
-          Map.entry("dev.starling.core.step.problems.ProblemCode", "looks a word up in a map"),
+          Map.entry("dev.starling.core.ProblemCatalog", "looks a word up in a map"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
           Map.entry(SCRIPT + "Service", "splits the IPs that it has joined"),
           Map.entry("dev.starling.kube.model.ModelRules", "splits the classes that it has joined"),

@@ -6,6 +6,7 @@ import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.DrainCheck;
 import dev.starling.status.cluster.Forecast;
@@ -53,7 +54,7 @@ final class MoveRisks {
   }
 
   /** Whether only the check before a move, or {@code --strict}, looks at this cause. */
-  static boolean isOfTheCheck(ProblemCode cause) {
+  static boolean isOfTheCheck(ProblemKind cause) {
     return OF_PATHS.contains(cause)
         || Set.of(
                 ProblemCode.CONNECTIONS_DRAIN_DIFFERS,

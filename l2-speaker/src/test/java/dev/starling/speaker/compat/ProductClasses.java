@@ -1,6 +1,6 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.ProblemCatalog;
 import java.io.File;
 import java.io.IOException;
 import java.lang.classfile.Attributes;
@@ -16,11 +16,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starling's own classes on the class path, in any module, without those of the tests. */
 final class ProductClasses {
+  private static final String CODES =
+      ProblemCatalog.ALL.stream()
+          .map(kind -> kind.getClass().getSimpleName())
+          .distinct()
+          .collect(Collectors.joining("|", ".*/(PeerProblem.Cause|", ")"));
+
   private ProductClasses() {}
 
   static List<ClassModel> all() throws IOException {
@@ -61,9 +69,9 @@ final class ProductClasses {
       if (entry instanceof StringEntry string) {
         strings.add(string.stringValue());
       } else if (entry instanceof FieldRefEntry field
-          && field.owner().asInternalName().matches(".*/(ProblemCode|PeerProblem.Cause)")
+          && field.owner().asInternalName().matches(CODES)
           && !field.owner().equals(model.thisClass())) {
-        strings.add(ProblemCode.valueOf(field.name().stringValue()).word());
+        strings.add(field.name().stringValue().toLowerCase(Locale.ROOT));
       }
     }
     return strings;

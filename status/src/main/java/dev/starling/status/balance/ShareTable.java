@@ -1,5 +1,6 @@
 package dev.starling.status.balance;
 
+import dev.starling.core.connections.balance.BalanceProblem;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.status.cluster.FeatureForecast;
 import dev.starling.status.cluster.FeatureOverview;
@@ -113,7 +114,7 @@ public final class ShareTable implements FeatureOverview {
   /* Every member reports a missing share in the same words, also the node that lacks it. */
   @Override
   public boolean isReportedByAll(Problem problem) {
-    return problem.concernsBalance();
+    return BalanceProblem.includes(problem);
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.starling.status.cluster;
 
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
-import dev.starling.core.step.problems.ProblemCode.Blame;
+import dev.starling.core.step.problems.ProblemKind.Blame;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

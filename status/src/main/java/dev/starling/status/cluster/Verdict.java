@@ -1,6 +1,7 @@
 package dev.starling.status.cluster;
 
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.ProblemCatalog;
+import dev.starling.core.step.problems.ProblemKind;
 import java.util.List;
 
 /**
@@ -19,8 +20,8 @@ public record Verdict(String level, String summary, long findingCount, List<Find
       int nodeCount,
       String message,
       String remedy) {
-    public ProblemCode code() {
-      return ProblemCode.parse(cause);
+    public ProblemKind code() {
+      return ProblemCatalog.parse(cause);
     }
   }
 }

@@ -1,7 +1,8 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.ProblemCode;
-import dev.starling.core.step.problems.ProblemCode.Severity;
+import dev.starling.core.step.problems.ProblemKind.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,7 +78,7 @@ public final class VerdictFindings {
         (key, nodes) ->
             list.add(
                 new Verdict.Finding(
-                    ProblemCode.parse(key.cause()).severity() == Severity.CRITICAL
+                    ProblemCatalog.parse(key.cause()).severity() == Severity.CRITICAL
                         ? CRITICAL
                         : WARNING,
                     key.cause(),
@@ -90,7 +91,7 @@ public final class VerdictFindings {
   }
 
   private boolean isExplained(Entry entry, String node) {
-    return ProblemCode.parse(entry.cause()).explainedBy().stream()
+    return ProblemCatalog.causesOf(ProblemCatalog.parse(entry.cause())).stream()
         .anyMatch(cause -> nodesByCause.getOrDefault(cause.word(), Set.of()).contains(node));
   }
 

@@ -1,6 +1,6 @@
 package dev.starling.status.gateway;
 
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.gateway.GatewayProblem;
 import dev.starling.status.feature.StatusFeature;
 import dev.starling.status.json.Json;
 import dev.starling.status.why.IpFacts;
@@ -22,7 +22,7 @@ public final class GatewayStatusFeature implements StatusFeature {
       return null;
     }
     return question
-        .problem(it -> it.code() == ProblemCode.GATEWAY_UNREACHABLE)
+        .problem(it -> it.code() == GatewayProblem.GATEWAY_UNREACHABLE)
         .map(it -> new Facts(IpQuestion.cut(it.message())))
         .orElse(null);
   }

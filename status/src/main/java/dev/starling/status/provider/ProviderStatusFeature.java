@@ -3,9 +3,9 @@ package dev.starling.status.provider;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.announce.provider.PendingRoute;
 import dev.starling.core.announce.provider.PendingRoutes;
+import dev.starling.core.announce.provider.ProviderProblem;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.cluster.FeatureOverview;
 import dev.starling.status.cluster.NodeReport;
@@ -58,7 +58,8 @@ public final class ProviderStatusFeature implements StatusFeature {
   }
 
   private static boolean reportsRoute(@Nullable NodeReport report) {
-    return report != null && report.problems().stream().anyMatch(Problem::concernsProvider);
+    return report != null
+        && report.problems().stream().anyMatch(ProviderProblem::isUnconfirmedRoute);
   }
 
   @Override
@@ -69,13 +70,13 @@ public final class ProviderStatusFeature implements StatusFeature {
     }
     return new Facts(
         question
-            .problem(Problem::concernsProvider)
+            .problem(ProviderProblem::isUnconfirmedRoute)
             .map(ProviderStatusFeature::troubled)
             .orElse(new Route(ip.answering(), "", "")));
   }
 
   private static Route troubled(Problem problem) {
-    boolean served = problem.code() == ProblemCode.PROVIDER_PENDING;
+    boolean served = problem.code() == ProviderProblem.PROVIDER_PENDING;
     return new Route(served, IpQuestion.cut(problem.message()), problem.remedy());
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.cli.check.HostWarning;
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +67,6 @@ public final class BgpSessionCheck {
   /** The speaker's own problem appears some seconds after a session fails. */
   private static boolean isExplained(String address, SpeakerView view) {
     return view.report().problems().stream()
-        .anyMatch(it -> it.peer().equals(address) && it.code().topic() == ProblemCode.Topic.BGP);
+        .anyMatch(it -> it.peer().equals(address) && it.code().topic() == ProblemKind.Topic.BGP);
   }
 }

@@ -4,6 +4,7 @@ import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.host.HostFaults;
@@ -80,8 +81,8 @@ public final class ConnectionCheck {
   }
 
   /** {@link #ofTable} reports a full table. */
-  private static boolean isOwnTopic(ProblemCode code) {
-    return code.topic() == ProblemCode.Topic.CONNECTIONS
+  private static boolean isOwnTopic(ProblemKind code) {
+    return code.topic() == ProblemKind.Topic.CONNECTIONS
         && code != ProblemCode.CONNECTIONS_TABLE_FULL;
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
 import java.util.Locale;
 
 /**
@@ -26,7 +26,7 @@ public record Finding(Topic check, Level level, String message, String remedy, S
 
   /** Returns a problem under the check and at the level that the catalogue gives it. */
   static Finding of(Problem problem) {
-    return of(problem, problem.code().severity() == ProblemCode.Severity.WARNING);
+    return of(problem, problem.code().severity() == ProblemKind.Severity.WARNING);
   }
 
   static Finding of(Problem problem, boolean warning) {

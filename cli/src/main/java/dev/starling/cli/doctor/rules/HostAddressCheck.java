@@ -3,6 +3,7 @@ package dev.starling.cli.doctor.rules;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.cli.check.HostWarning;
 import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.ShellWords;
 import dev.starling.settings.host.AddressFindings;
@@ -86,8 +87,9 @@ public final class HostAddressCheck {
   /** No command removes an address, because clients may depend on it, as on keepalived's master. */
   private static String fix(HostFacts host, Problem problem, Collection<ServiceIp> ips) {
     return switch (problem.code()) {
-      case ADDRESS_ANSWERED, ADDRESS_UNSAFE -> KernelArpCheck.silencing(host);
-      case ADDRESS_MISSING -> ips.size() > COMMANDS_MAX ? "" : adding(host, ips);
+      case ProblemCode.ADDRESS_ANSWERED, ProblemCode.ADDRESS_UNSAFE ->
+          KernelArpCheck.silencing(host);
+      case ProblemCode.ADDRESS_MISSING -> ips.size() > COMMANDS_MAX ? "" : adding(host, ips);
       default -> "";
     };
   }

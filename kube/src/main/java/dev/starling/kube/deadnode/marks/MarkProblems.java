@@ -1,7 +1,7 @@
 package dev.starling.kube.deadnode.marks;
 
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.marks.MarkProblem;
 import dev.starling.kube.deadnode.DeadNodeProber;
 import dev.starling.kube.deadnode.hosts.NameList;
 import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
@@ -15,7 +15,7 @@ public final class MarkProblems {
   private MarkProblems() {}
 
   static Problem ended(String cause) {
-    return ProblemCode.DEAD_NODE_MARKING_ENDED.of(
+    return MarkProblem.DEAD_NODE_MARKING_ENDED.of(
         "An internal error has ended the marking of dead nodes' Pods: " + cause + ".",
         "Restart this speaker, and report the error with its log.");
   }
@@ -29,7 +29,7 @@ public final class MarkProblems {
     List<Problem> problems = new ArrayList<>();
     if (!misspelt.isEmpty()) {
       problems.add(
-          ProblemCode.DEAD_NODE_ANNOTATION_INVALID.of(
+          MarkProblem.DEAD_NODE_ANNOTATION_INVALID.of(
               "The annotation "
                   + Scope.ANNOTATION
                   + " of "
@@ -42,13 +42,13 @@ public final class MarkProblems {
       problems.add(rightMissing(status.denied(), allServices, home, account));
     } else if (!status.refusal().isEmpty()) {
       problems.add(
-          ProblemCode.DEAD_NODE_MARK_REFUSED.of(
+          MarkProblem.DEAD_NODE_MARK_REFUSED.of(
               "The API server has refused to mark a Pod: " + status.refusal() + ".",
               "Check the RoleBinding, and the admission policies and webhooks for pods/status."));
     }
     if (!status.unprobed().isEmpty()) {
       problems.add(
-          ProblemCode.DEAD_NODE_PROBE_UNANSWERED.of(
+          MarkProblem.DEAD_NODE_PROBE_UNANSWERED.of(
               "No probe is answered by "
                   + NameList.of(status.unprobed())
                   + ", so Pods there are never marked.",
@@ -56,7 +56,7 @@ public final class MarkProblems {
     }
     if (!status.paused().isEmpty()) {
       problems.add(
-          ProblemCode.DEAD_NODE_MARKS_PAUSED.of(
+          MarkProblem.DEAD_NODE_MARKS_PAUSED.of(
               "The Pods of "
                   + NameList.of(status.paused())
                   + " get no mark for up to five minutes, because they outlived"
@@ -71,7 +71,7 @@ public final class MarkProblems {
     String binding =
         "%1$s --clusterrole=%1$s --serviceaccount=%2$s:%3$s"
             .formatted(account + "-dead-nodes", home, account);
-    return ProblemCode.DEAD_NODE_RIGHT_MISSING.of(
+    return MarkProblem.DEAD_NODE_RIGHT_MISSING.of(
         (allServices ? "Marking is on for all Services" : "A Service opts in to marking")
             + ", but the speakers may not patch pods/status in "
             + NameList.of(denied)

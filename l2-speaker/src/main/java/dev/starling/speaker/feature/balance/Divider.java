@@ -1,5 +1,6 @@
 package dev.starling.speaker.feature.balance;
 
+import dev.starling.core.connections.balance.BalanceProblem;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BucketHashing;
 import dev.starling.core.connections.balance.buckets.BucketReport;
@@ -9,7 +10,6 @@ import dev.starling.core.connections.balance.buckets.BucketTable.Target;
 import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.ServiceFlows;
 import dev.starling.netfilter.balance.BalanceTable;
@@ -119,7 +119,7 @@ final class Divider implements Upkeep.Keeper {
     return failure == null || !refused
         ? List.of()
         : List.of(
-            ProblemCode.BALANCE_RULES_REFUSED.of(
+            BalanceProblem.BALANCE_RULES_REFUSED.of(
                 "this node serves its balanced IPs alone: the kernel refuses the table "
                     + table.name()
                     + ": "

@@ -12,7 +12,7 @@ import dev.starling.arpndp.link.Sysctl;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.gateway.GatewayProblem;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.footprint.Footprint;
@@ -153,7 +153,7 @@ final class GatewayKeeper implements AutoCloseable {
             "Correct the gateway, or name only its link under interfaces.");
       } else if (slot == null) {
         problems.add(
-            ProblemCode.GATEWAY_RULES_REFUSED.of(
+            GatewayProblem.GATEWAY_RULES_REFUSED.of(
                 "The gateway " + hop.gateway() + " exceeds the limit.",
                 "Use at most " + GatewayLayout.GATEWAYS_MAX + " gateways in each IP family."));
       } else if (survey.unnumbered.contains(hop) && !answers(hop, card) && !layout.isInForce(hop)) {
@@ -286,17 +286,17 @@ final class GatewayKeeper implements AutoCloseable {
   private void report(Hop hop, Collection<ServiceIp> affected, String why, String remedy) {
     List<String> ips = affected.stream().sorted().map(ServiceIp::text).toList();
     String message = "The gateway %s of %s %s.".formatted(hop.gateway(), ips.getFirst(), why);
-    problems.add(new Problem(ProblemCode.GATEWAY_UNREACHABLE.word(), "", message, remedy, ips));
+    problems.add(new Problem(GatewayProblem.GATEWAY_UNREACHABLE.word(), "", message, remedy, ips));
   }
 
   private Problem refusal(IOException e) {
     return isDenied()
-        ? ProblemCode.GATEWAY_RULES_REFUSED.of(
+        ? GatewayProblem.GATEWAY_RULES_REFUSED.of(
             "The speaker lacks CAP_NET_ADMIN, which the setting gateway needs.",
             host.kubernetes()
                 ? "Grant it; with Helm, set netAdmin=true."
                 : "Grant it, and restart the speaker.")
-        : ProblemCode.GATEWAY_RULES_REFUSED.of(
+        : GatewayProblem.GATEWAY_RULES_REFUSED.of(
             "The kernel refuses the rules for the setting gateway: " + e.getMessage() + ".",
             "Check that the kernel has policy routing, nf_tables and conntrack.");
   }

@@ -4,7 +4,7 @@ import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.core.Event;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.gateway.GatewayProblem;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.gateway.RoutingRules;
 import dev.starling.speaker.connections.kernel.KernelWorker;
@@ -61,7 +61,7 @@ final class GatewayWorker implements FeatureEdge, Upkeep.Keeper {
     return failure == null
         ? problems
         : List.of(
-            ProblemCode.GATEWAY_RULES_REFUSED.of(
+            GatewayProblem.GATEWAY_RULES_REFUSED.of(
                 "The setting gateway fails with an internal error: " + failure + ".",
                 "Report the error in the speaker's log."));
   }

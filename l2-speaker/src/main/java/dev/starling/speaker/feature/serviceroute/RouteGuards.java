@@ -2,8 +2,8 @@ package dev.starling.speaker.feature.serviceroute;
 
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.core.announce.serviceroute.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRouteProblem;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -137,7 +137,7 @@ final class RouteGuards {
     return cause == null
         ? List.of()
         : List.of(
-            ProblemCode.ROUTE_UNGUARDED.of(
+            ServiceRouteProblem.ROUTE_UNGUARDED.of(
                 "Some IPv4 routes would outlive a killed speaker, because the shell that removes"
                     + " them fails: "
                     + cause

@@ -5,8 +5,8 @@ import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.link.RouteTable.Entry;
 import dev.starling.core.announce.serviceroute.RouteWish;
 import dev.starling.core.announce.serviceroute.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRouteProblem;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.host.HostSnapshot;
@@ -330,7 +330,7 @@ final class RouteKeeper {
     ServiceRoute holder = holders.get(key);
     String route =
         holder == null ? key.toString() : holder.text() + " of the service " + holder.service();
-    return ProblemCode.ROUTE_FAILED.of(
+    return ServiceRouteProblem.ROUTE_FAILED.of(
         "The speaker cannot manage the route " + route + ", because " + error + ".",
         "Correct the route in the settings, or the host's network. The speaker tries each second.");
   }

@@ -21,11 +21,12 @@ public final class BestEffortNotes {
     }
     boolean connections = kubernetes.bestEffort().connections();
     return switch (problem.code()) {
-      case CONNECTIONS_OFF -> true;
+      case ProblemCode.CONNECTIONS_OFF -> true;
       // A full table drops the node's new connections, whatever the settings are.
-      case CONNECTIONS_TABLE_FULL -> false;
-      case PING_NOT_ANSWERED, PING_RANGES_EXCEEDED -> kubernetes.bestEffort().ping();
-      case DEAD_PODS_NOT_AVOIDED -> connections;
+      case ProblemCode.CONNECTIONS_TABLE_FULL -> false;
+      case ProblemCode.PING_NOT_ANSWERED, ProblemCode.PING_RANGES_EXCEEDED ->
+          kubernetes.bestEffort().ping();
+      case ProblemCode.DEAD_PODS_NOT_AVOIDED -> connections;
       default -> connections && !balances && problem.concernsConnections();
     };
   }

@@ -1,12 +1,12 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.speaker.loop.SlowTimer;
 import dev.starling.speaker.serve.log.ProblemLog;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -40,7 +40,7 @@ public final class ProblemMonitor implements AutoCloseable {
 
   private final List<ProblemSource> sources;
   private final Predicate<Problem> isNote;
-  private final Set<ProblemCode> noted = EnumSet.noneOf(ProblemCode.class);
+  private final Set<ProblemKind> noted = new HashSet<>();
   private final ProblemLog log = new ProblemLog(LOG);
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("problems").factory());

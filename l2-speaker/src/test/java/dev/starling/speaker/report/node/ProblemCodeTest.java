@@ -3,7 +3,9 @@ package dev.starling.speaker.report.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.doctor.rules.Topic;
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.membership.PeerProblem;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.settings.PageTable;
@@ -12,49 +14,61 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ProblemCodeTest {
-  private static final Path SOURCE =
-      Path.of("../speaker-core/src/main/java/dev/starling/core/step/problems/ProblemCode.java");
-  private static final Pattern TABLE = Pattern.compile("(?s)// Table: (\\S+)(.*?)(?=\n  // )");
+  private static final Path SOURCES = Path.of("../speaker-core/src/main/java");
+  private static final Pattern TABLE = Pattern.compile("(?s)// Table: (\\S+)(.*?)(?=\n  // |;\n)");
   private static final Pattern ROW = Pattern.compile("(?s)/\\*\\*(.*?)\\*/([^/]*)");
   private static final Pattern NAME = Pattern.compile("(\\w+)\\(");
 
   @Test
   void thePageHasEveryCode() throws IOException {
-    List<ProblemCode> missing = new ArrayList<>(List.of(ProblemCode.values()));
-    for (var table : TABLE.matcher(Files.readString(SOURCE)).results().toList()) {
-      List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("`cause`", "meaning or remedy"));
-      for (var row : ROW.matcher(table.group(2)).results().toList()) {
-        var codes =
-            NAME.matcher(row.group(2))
-                .results()
-                .map(it -> ProblemCode.valueOf(it.group(1)))
-                .toList();
-        missing.removeAll(codes);
-        var words = codes.stream().map(it -> "`" + it.word() + "`").toList();
-        rows.add(List.of(String.join(", ", words), row.group(1).replaceAll("\n *\\*", "").strip()));
+    List<ProblemKind> missing = new ArrayList<>(ProblemCatalog.ALL);
+    Map<String, List<List<String>>> tables = new TreeMap<>();
+    for (Class<?> type : ProblemCatalog.ALL.stream().map(Object::getClass).distinct().toList()) {
+      String source = Files.readString(SOURCES.resolve(type.getName().replace('.', '/') + ".java"));
+      for (var table : TABLE.matcher(source).results().toList()) {
+        var rows =
+            tables.computeIfAbsent(
+                table.group(1),
+                _ -> new ArrayList<>(List.of(List.of("`cause`", "meaning or remedy"))));
+        for (var row : ROW.matcher(table.group(2)).results().toList()) {
+          var codes =
+              NAME.matcher(row.group(2))
+                  .results()
+                  .map(it -> ProblemCatalog.parse(it.group(1).toLowerCase(Locale.ROOT)))
+                  .toList();
+          missing.removeAll(codes);
+          var words = codes.stream().map(it -> "`" + it.word() + "`").toList();
+          rows.add(
+              List.of(String.join(", ", words), row.group(1).replaceAll("\n *\\*", "").strip()));
+        }
       }
-      PageTable.check("status", table.group(1), rows);
+    }
+    for (var table : tables.entrySet()) {
+      PageTable.check("status", table.getKey(), table.getValue());
     }
     assertThat(missing).allMatch(it -> it.name().startsWith("UNKNOWN"));
   }
 
   @Test
   void anUnknownCodeGetsTheDefaultOfItsFamily() {
-    assertThat(ProblemCode.parse("bfd_new").topic()).isEqualTo(ProblemCode.Topic.BGP);
-    assertThat(ProblemCode.parse("balance_new").severity()).isEqualTo(ProblemCode.Severity.WARNING);
-    assertThat(ProblemCode.parse("")).isEqualTo(ProblemCode.UNKNOWN);
+    assertThat(ProblemCatalog.parse("bfd_new").topic()).isEqualTo(ProblemKind.Topic.BGP);
+    assertThat(ProblemCatalog.parse("balance_new").severity())
+        .isEqualTo(ProblemKind.Severity.WARNING);
+    assertThat(ProblemCatalog.parse("")).isEqualTo(ProblemCode.UNKNOWN);
   }
 
   @Test
   void theDoctorHasEveryTopic() {
-    assertThat(ProblemCode.Topic.values())
+    assertThat(ProblemKind.Topic.values())
         .allSatisfy(it -> assertThat(Topic.values()).extracting(Topic::name).contains(it.name()));
   }
 
@@ -62,15 +76,16 @@ class ProblemCodeTest {
   @Test
   void everyObstacleHasAnEntry() {
     assertThat(Obstacle.values())
-        .allMatch(it -> ProblemCode.parse(it.code()).word().equals(it.code()));
+        .allMatch(it -> ProblemCatalog.parse(it.code()).word().equals(it.code()));
   }
 
   /** The findings of a cycle would all hide one another. */
   @Test
   void noCodeExplainsItself() {
-    List<ProblemCode> causes = List.of(ProblemCode.values());
+    List<ProblemKind> causes = ProblemCatalog.ALL;
     for (int i = causes.size(); i > 0; i--) {
-      causes = causes.stream().flatMap(it -> it.explainedBy().stream()).distinct().toList();
+      causes =
+          causes.stream().flatMap(it -> ProblemCatalog.causesOf(it).stream()).distinct().toList();
     }
     assertThat(causes).isEmpty();
   }

@@ -1,7 +1,7 @@
 package dev.starling.settings.host.provider;
 
+import dev.starling.core.announce.provider.ProviderProblem;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Program;
@@ -27,7 +27,7 @@ public final class RouteCommandAudit {
           var _ = CommandLines.find(route.file());
         } catch (IOException e) {
           problems.add(
-              ProblemCode.ROUTE_COMMAND_UNUSABLE.of(
+              ProviderProblem.ROUTE_COMMAND_UNUSABLE.of(
                   "This node cannot start routeCommand: " + e.getMessage() + ".",
                   "Repair the file before this node has to take over."));
         }

@@ -1,7 +1,6 @@
 package dev.starling.core.announce.provider;
 
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 
@@ -14,7 +13,7 @@ public record PendingRoute(ServiceIp ip, String owner, boolean unserved) {
   /** Returns the problem. {@code detail} is empty, or a space and a sentence. */
   public Problem problem(String detail) {
     return new Problem(
-        (unserved ? ProblemCode.PROVIDER_UNROUTED : ProblemCode.PROVIDER_PENDING).word(),
+        (unserved ? ProviderProblem.PROVIDER_UNROUTED : ProviderProblem.PROVIDER_PENDING).word(),
         "",
         "%s owns %s, but routeCommand has yet to %s the provider's route.%s"
             .formatted(owner, ip, unserved ? "set" : "confirm", detail),

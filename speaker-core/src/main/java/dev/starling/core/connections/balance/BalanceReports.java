@@ -6,7 +6,6 @@ import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ final class BalanceReports {
   private static final long LASTING_NANOS = 10_000_000_000L;
 
   private static final Problem FLOWS_TAKEN =
-      ProblemCode.BALANCE_FLOWS_TAKEN.of(
+      BalanceProblem.BALANCE_FLOWS_TAKEN.of(
           "this node serves its balanced IPs alone: another program, such as IPVS, takes the"
               + " flows that it passes on",
           "use kube-proxy in mode nftables or iptables, or turn balance off; on a host, delete"
@@ -80,7 +79,7 @@ final class BalanceReports {
   }
 
   private static Problem clientsFail(Handshake example) {
-    return ProblemCode.BALANCE_CLIENTS_FAIL.about(
+    return BalanceProblem.BALANCE_CLIENTS_FAIL.about(
         example.node(),
         "%s gets no flows of %s, because clients such as %s connect to port %s here, and not there"
             .formatted(
@@ -96,14 +95,14 @@ final class BalanceReports {
     return switch (why) {
       case NOT_OFFERED ->
           Optional.of(
-              ProblemCode.BALANCE_NODE_IDLE.about(
+              BalanceProblem.BALANCE_NODE_IDLE.about(
                   node,
                   node + " gets no flows of a balanced IP, because it does not offer to serve it",
                   "give all nodes the same setting balance, and read 'starling status' on "
                       + node));
       case NO_RETURN_ROUTE ->
           Optional.of(
-              ProblemCode.BALANCE_NO_RETURN_ROUTE.about(
+              BalanceProblem.BALANCE_NO_RETURN_ROUTE.about(
                   node,
                   node
                       + " gets no flows of a balanced IP, because its replies to clients behind a"

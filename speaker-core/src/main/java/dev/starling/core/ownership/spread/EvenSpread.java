@@ -17,7 +17,6 @@ import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
@@ -51,7 +50,7 @@ public final class EvenSpread implements Allotter, ClaimRuleSource {
   private static final long DESCRIBE_NANOS = 250_000_000L;
 
   private static final Problem TOO_LARGE =
-      ProblemCode.SPREAD_TOO_LARGE.of(
+      SpreadProblem.SPREAD_TOO_LARGE.of(
           "This node's share does not fit into one message, so the hash places some IPs.",
           "Add nodes, or remove spread: even.");
 
@@ -363,7 +362,7 @@ public final class EvenSpread implements Allotter, ClaimRuleSource {
   }
 
   private static Problem waitingFor(String peer) {
-    return ProblemCode.SPREAD_WAITING.about(
+    return SpreadProblem.SPREAD_WAITING.about(
         peer,
         "spread: even is not in effect, because the setting is missing on " + peer + ".",
         "Give all speakers the same spread.");

@@ -1,5 +1,6 @@
 package dev.starling.core.step.problems;
 
+import dev.starling.core.ProblemCatalog;
 import java.util.List;
 
 /**
@@ -22,23 +23,13 @@ public record Problem(String cause, String peer, String message, String remedy, 
     this(cause, peer, message, remedy, List.of());
   }
 
-  public ProblemCode code() {
-    return ProblemCode.parse(cause);
+  public ProblemKind code() {
+    return ProblemCatalog.parse(cause);
   }
 
   /** Whether the problem alone makes the cluster's verdict critical. */
   public boolean isCritical() {
-    return code().severity() == ProblemCode.Severity.CRITICAL;
-  }
-
-  /** Whether the problem concerns only the shares of balanced IPs; also for an unknown code. */
-  public boolean concernsBalance() {
-    return cause.startsWith("balance_");
-  }
-
-  /** Whether the problem concerns the route of a provider. */
-  public boolean concernsProvider() {
-    return cause.startsWith("provider_");
+    return code().severity() == ProblemKind.Severity.CRITICAL;
   }
 
   /** Whether the problem concerns drains or resets; also for an unknown code. */

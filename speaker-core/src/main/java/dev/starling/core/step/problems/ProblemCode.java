@@ -2,16 +2,12 @@ package dev.starling.core.step.problems;
 
 import dev.starling.membership.PeerProblem;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The catalogue of problems and findings. A name in lower case is the released code. The comments
- * generate the tables of docs/reference/status.md; a code without one shares the row above it.
+ * The problems and findings that belong to no optional feature. The comments are the rows of the
+ * manual.
  */
-public enum ProblemCode {
+public enum ProblemCode implements ProblemKind {
   // Table: verdict
   /** No node announces a service IP. */
   IP_UNANNOUNCED(Topic.SPEAKER, Severity.CRITICAL),
@@ -120,14 +116,6 @@ public enum ProblemCode {
    */
   ROUTER_NOT_FOLLOWING(Topic.SPEAKER, Severity.FAILURE),
   /**
-   * The owner's [`routeCommand`](../guides/provider.md) has yet to succeed. With the second code,
-   * no node serves the IP meanwhile.
-   */
-  PROVIDER_PENDING(Topic.SPEAKER, Severity.WARNING),
-  PROVIDER_UNROUTED(Topic.SPEAKER, Severity.FAILURE),
-  /** The node cannot start its `routeCommand`. */
-  ROUTE_COMMAND_UNUSABLE(Topic.SPEAKER, Severity.FAILURE),
-  /**
    * [Another machine uses a service IP](../guides/troubleshooting.md#another-machine-has-the-ip).
    * `peer` is its MAC address.
    */
@@ -179,10 +167,6 @@ public enum ProblemCode {
   PLAN_STALE(Topic.SPEAKER, Severity.FAILURE),
   /** [Upgrade or stop](../guides/upgrading.md#a-member-that-is-too-old) the named speaker. */
   MEMBER_TOO_OLD(Topic.SPEAKER, Severity.FAILURE, Blame.PEER),
-  /** Give all speakers [`spread: even`](../guides/placement.md#spread-the-ips-evenly). */
-  SPREAD_WAITING(Topic.SETTINGS, Severity.WARNING, Blame.PEER),
-  /** Add nodes, or remove `spread: even`. */
-  SPREAD_TOO_LARGE(Topic.SPEAKER, Severity.WARNING),
   /** The node exceeds [the limit of placement](../guides/placement.md#limits). */
   PLACEMENT_TOO_LARGE(Topic.SPEAKER, Severity.FAILURE),
 
@@ -213,14 +197,6 @@ public enum ProblemCode {
   ADDRESS_IS_GATEWAY(Topic.ADDRESSES, Severity.WARNING),
 
   // Table: routes
-  /** The kernel refuses a route, or the host lacks its interface or address. */
-  ROUTE_FAILED(Topic.SPEAKER, Severity.FAILURE),
-  /** Some IPv4 routes would outlive a killed speaker. Install iproute2. */
-  ROUTE_UNGUARDED(Topic.SPEAKER, Severity.FAILURE),
-  /** A [`gateway`](../guides/second-network.md) cannot carry the replies. */
-  GATEWAY_UNREACHABLE(Topic.ADDRESSES, Severity.FAILURE),
-  /** The speaker cannot write the rules for a `gateway`. */
-  GATEWAY_RULES_REFUSED(Topic.ADDRESSES, Severity.FAILURE),
 
   // Table: connections
   /** Only a [note](#notes): on Kubernetes, connections are not kept, and no Pod is avoided. */
@@ -265,18 +241,6 @@ public enum ProblemCode {
   CONNECTIONS_TABLE_FULL(Topic.CONNECTIONS, Severity.WARNING),
   /** `reset` covers 100,000 connections of this node, and 200,000 of its peers. */
   CONNECTIONS_LIST_FULL(Topic.CONNECTIONS, Severity.WARNING),
-
-  // Table: balance
-  /** Give all nodes the same `balance`. */
-  BALANCE_NODE_IDLE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
-  /** Give the node the default route or `gateway` that the others have on the IP's link. */
-  BALANCE_NO_RETURN_ROUTE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
-  /** Load the module `nft_hash`. */
-  BALANCE_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
-  /** IPVS takes the flows. Use another mode of kube-proxy, or turn `balance` off. */
-  BALANCE_FLOWS_TAKEN(Topic.CONNECTIONS, Severity.WARNING),
-  /** Let the node's firewall and policies admit the clients that the owner serves. */
-  BALANCE_CLIENTS_FAIL(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
 
   // Table: bgp
   /** A session is down. A wrong password looks like a port that does not answer. */
@@ -343,17 +307,6 @@ public enum ProblemCode {
   SERVICE_UNADVERTISED(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
 
   // Table: dead-nodes
-  /** Let the speakers patch `pods/status`. */
-  DEAD_NODE_RIGHT_MISSING(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
-  DEAD_NODE_MARK_REFUSED(Topic.SPEAKER, Severity.FAILURE),
-  /** Open the kubelet's port between the nodes. */
-  DEAD_NODE_PROBE_UNANSWERED(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
-  /** Marked Pods were alive, so marks pause for five minutes. */
-  DEAD_NODE_MARKS_PAUSED(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
-  /** Set the annotation to `true` or `false`. */
-  DEAD_NODE_ANNOTATION_INVALID(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
-  /** Restart the speaker, and report the bug. */
-  DEAD_NODE_MARKING_ENDED(Topic.SPEAKER, Severity.FAILURE),
   /** The message says what this node lacks. */
   DEAD_PODS_NOT_AVOIDED(Topic.SPEAKER, Severity.FAILURE),
   /** New requests avoid the named node's Pods. */
@@ -366,43 +319,6 @@ public enum ProblemCode {
   UNKNOWN_CONNECTIONS(Topic.CONNECTIONS, Severity.WARNING),
   UNKNOWN(Topic.SPEAKER, Severity.FAILURE);
 
-  /** The doctor's check that shows the problem. */
-  public enum Topic {
-    SPEAKER,
-    CAPABILITIES,
-    ADDRESSES,
-    KERNEL_ARP,
-    RP_FILTER,
-    ANNOUNCERS,
-    PEER_PATH,
-    PEER_CLOCK,
-    PEER_KEY,
-    SETTINGS,
-    BGP,
-    CONNECTIONS
-  }
-
-  /** A failure fails the doctor's check, but is only a warning in the verdict. */
-  public enum Severity {
-    WARNING,
-    FAILURE,
-    CRITICAL
-  }
-
-  /** Which node the verdict marks. */
-  public enum Blame {
-    /** The reporter, or the peer that it names. */
-    EITHER,
-    /** Either of them, and the problem explains why the peer is no member. */
-    KEEPS_OUT,
-    /** The reporter, which therefore hears no peer. */
-    CUTS_OFF,
-    /** The peer, which the reporter knows to lack something. */
-    PEER,
-    /** The fault is in an object of the cluster, or in a host that the message names. */
-    NO_NODE
-  }
-
   /** Clients may depend on the other machine's address, as on a master of keepalived. */
   public static final String CONFLICT_REMEDY =
       "Find that MAC address in the switch's table. If keepalived or another program serves the IP"
@@ -411,10 +327,6 @@ public enum ProblemCode {
           + " service another IP. If it is a node of a cluster that has given this range up, delete"
           + " the pool there, and run kubectl starling release there. Remove only a leftover address, DHCP range or ARP proxy.";
 
-  private static final Map<String, ProblemCode> BY_WORD =
-      Stream.of(values()).collect(Collectors.toMap(ProblemCode::word, code -> code));
-
-  private final String word = name().toLowerCase(Locale.ROOT);
   private final Topic topic;
   private final Severity severity;
   private final Blame blame;
@@ -429,39 +341,19 @@ public enum ProblemCode {
     this.blame = blame;
   }
 
-  /** Returns the entry for a reported cause, or else the default for its first word. */
-  public static ProblemCode parse(String cause) {
-    ProblemCode known = BY_WORD.get(cause);
-    return known != null
-        ? known
-        : switch (cause.split("_", 2)[0]) {
-          case "key" -> UNKNOWN_KEY;
-          case "bgp", "bfd", "frr", "fast" -> UNKNOWN_BGP;
-          case "address", "link", "witness", "interface" -> UNKNOWN_ADDRESS;
-          case "connections", "balance" -> UNKNOWN_CONNECTIONS;
-          default -> UNKNOWN;
-        };
-  }
-
-  public String word() {
-    return word;
-  }
-
+  @Override
   public Topic topic() {
     return topic;
   }
 
+  @Override
   public Severity severity() {
     return severity;
   }
 
+  @Override
   public Blame blame() {
     return blame;
-  }
-
-  /** Returns a problem of this host alone. */
-  public Problem of(String message, String remedy) {
-    return about("", message, remedy);
   }
 
   /** Returns a problem of the membership under its entry. */
@@ -469,12 +361,7 @@ public enum ProblemCode {
     return valueOf(found.cause().name()).about(found.peer(), found.message(), found.remedy());
   }
 
-  /** Returns a problem that involves another host. */
-  public Problem about(String peer, String message, String remedy) {
-    return new Problem(word, peer, message, remedy);
-  }
-
-  /** Whether the doctor finds this on the host itself, when it has the settings. */
+  @Override
   public boolean isFoundOnHost() {
     return switch (this) {
       case ADDRESS_ANSWERED, ADDRESS_ON_CARD, ADDRESS_UNSAFE, ADDRESS_MISSING -> true;
@@ -484,8 +371,8 @@ public enum ProblemCode {
     };
   }
 
-  /** Returns the causes that make this one a mere consequence on the same node. */
-  public List<ProblemCode> explainedBy() {
+  @Override
+  public List<ProblemKind> explainedBy() {
     return switch (this) {
       case NODE_ISOLATED -> List.of(BIND_LINK_DOWN, WITNESS_REPLACED);
       case NODE_STALLED -> List.of(BIND_LINK_DOWN, CPU_STARVED);
@@ -499,16 +386,13 @@ public enum ProblemCode {
       case DEAD_PODS_NOT_AVOIDED -> List.of(CONNECTIONS_NO_NET_ADMIN, CONNECTIONS_NO_NF_TABLES);
       case PLAN_STALE, FRR_K8S_UNREACHABLE, KEY_SECRET_UNREADABLE -> List.of(API_SERVER);
       case SETTINGS_DIFFER -> List.of(SETTINGS_REFUSED);
-      case ROUTES_DIFFER, PLACEMENT_DIFFERS, BALANCE_NODE_IDLE ->
-          List.of(SETTINGS_REFUSED, SETTINGS_DIFFER);
-      case CONNECTIONS_DRAIN_DIFFERS ->
-          List.of(SETTINGS_REFUSED, SETTINGS_DIFFER, BALANCE_NODE_IDLE);
+      case ROUTES_DIFFER, PLACEMENT_DIFFERS -> List.of(SETTINGS_REFUSED, SETTINGS_DIFFER);
+      case CONNECTIONS_DRAIN_DIFFERS -> List.of(SETTINGS_REFUSED, SETTINGS_DIFFER);
       case CONNECTIONS_PATH_FAILED ->
           List.of(CONNECTIONS_OUTPUT_FILTERED, CONNECTIONS_RULES_REFUSED);
       case CONNECTIONS_OUTPUT_FILTERED -> List.of(CONNECTIONS_QDISC_FQ);
       case CONNECTIONS_PEER_UNABLE ->
           List.of(
-              BALANCE_NODE_IDLE,
               CONNECTIONS_NO_NET_ADMIN,
               CONNECTIONS_NO_NF_TABLES,
               CONNECTIONS_NO_CONNTRACK,

@@ -1,0 +1,59 @@
+package dev.starling.core;
+
+import dev.starling.core.announce.provider.ProviderProblem;
+import dev.starling.core.announce.serviceroute.ServiceRouteProblem;
+import dev.starling.core.connections.balance.BalanceProblem;
+import dev.starling.core.ownership.spread.SpreadProblem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.problems.ProblemKind;
+import dev.starling.core.step.problems.gateway.GatewayProblem;
+import dev.starling.core.step.problems.marks.MarkProblem;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * All problem codes: the general ones, and those of each optional feature. A problem travels as a
+ * word, also from speakers of other releases, and this class finds out what that word stands for.
+ */
+public final class ProblemCatalog {
+  public static final List<ProblemKind> ALL =
+      Stream.<ProblemKind[]>of(
+              ProblemCode.values(),
+              SpreadProblem.values(),
+              BalanceProblem.values(),
+              ProviderProblem.values(),
+              ServiceRouteProblem.values(),
+              GatewayProblem.values(),
+              MarkProblem.values())
+          .flatMap(Arrays::stream)
+          .toList();
+
+  private static final Map<String, ProblemKind> BY_WORD =
+      ALL.stream().collect(Collectors.toMap(ProblemKind::word, kind -> kind));
+
+  private ProblemCatalog() {}
+
+  /** Returns the entry for a reported cause, or else the default for its first word. */
+  public static ProblemKind parse(String cause) {
+    ProblemKind known = BY_WORD.get(cause);
+    return known != null
+        ? known
+        : switch (cause.split("_", 2)[0]) {
+          case "key" -> ProblemCode.UNKNOWN_KEY;
+          case "bgp", "bfd", "frr", "fast" -> ProblemCode.UNKNOWN_BGP;
+          case "address", "link", "witness", "interface" -> ProblemCode.UNKNOWN_ADDRESS;
+          case "connections", "balance" -> ProblemCode.UNKNOWN_CONNECTIONS;
+          default -> ProblemCode.UNKNOWN;
+        };
+  }
+
+  /** Returns all causes that make a problem a mere consequence on the same node. */
+  public static List<ProblemKind> causesOf(ProblemKind kind) {
+    return Stream.concat(
+            kind.explainedBy().stream(), ALL.stream().filter(it -> it.explains().contains(kind)))
+        .toList();
+  }
+}

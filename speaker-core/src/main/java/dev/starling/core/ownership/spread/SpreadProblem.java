@@ -1,0 +1,37 @@
+package dev.starling.core.ownership.spread;
+
+import dev.starling.core.step.problems.ProblemKind;
+
+/** The problem codes of {@code spread: even}. The comments are the rows of the manual. */
+public enum SpreadProblem implements ProblemKind {
+  // Table: links
+  /** Give all speakers [`spread: even`](../guides/placement.md#spread-the-ips-evenly). */
+  SPREAD_WAITING(Topic.SETTINGS, Severity.WARNING, Blame.PEER),
+  /** Add nodes, or remove `spread: even`. */
+  SPREAD_TOO_LARGE(Topic.SPEAKER, Severity.WARNING, Blame.EITHER);
+
+  private final Topic topic;
+  private final Severity severity;
+  private final Blame blame;
+
+  SpreadProblem(Topic topic, Severity severity, Blame blame) {
+    this.topic = topic;
+    this.severity = severity;
+    this.blame = blame;
+  }
+
+  @Override
+  public Topic topic() {
+    return topic;
+  }
+
+  @Override
+  public Severity severity() {
+    return severity;
+  }
+
+  @Override
+  public Blame blame() {
+    return blame;
+  }
+}
