@@ -78,7 +78,7 @@ public final class ForwardingTable implements AutoCloseable {
     List<String> chains = written.get(family);
     return checks
         .computeIfAbsent(family, _ -> new IntactCheck(listing::generation))
-        .passes(
+        .run(
             () ->
                 chains == null
                     ? isInstalled(family)

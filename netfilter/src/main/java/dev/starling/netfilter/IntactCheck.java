@@ -23,8 +23,10 @@ final class IntactCheck {
     this.generation = generation;
   }
 
-  /** Whether the table is intact. It runs {@code listing} unless the last result still holds. */
-  boolean passes(Query<Boolean> listing) throws IOException {
+  /**
+   * Checks whether the table is intact. It runs {@code listing} unless the last result still holds.
+   */
+  boolean run(Query<Boolean> listing) throws IOException {
     int now = generation.ask();
     if (skipsLeft > 0 && now == checkedGeneration) {
       skipsLeft--;

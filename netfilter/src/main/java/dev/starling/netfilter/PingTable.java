@@ -165,7 +165,7 @@ public final class PingTable implements AutoCloseable {
 
   /** Whether the last write is in force, and not flushed or replaced by an older copy. */
   public boolean isIntact() throws IOException {
-    return intact.passes(() -> listing.hasSet(family, written) && listing.rules(family, RATES) > 0);
+    return intact.run(() -> listing.hasSet(family, written) && listing.rules(family, RATES) > 0);
   }
 
   /** Deletes the table, if it is there. */

@@ -32,13 +32,13 @@ class IntactCheckTest {
 
   @Test
   void aCommitDuringTheListingCausesAnotherListing() throws IOException {
-    assertThat(check.passes(() -> ++generation > 0)).isTrue();
+    assertThat(check.run(() -> ++generation > 0)).isTrue();
     intact = false;
     assertThat(passes()).isFalse();
   }
 
   private boolean passes() throws IOException {
-    return check.passes(
+    return check.run(
         () -> {
           listings++;
           return intact;

@@ -85,7 +85,7 @@ public final class AddressEvents implements AutoCloseable {
         if (length < 0) {
           break;
         }
-        changed |= !isRenewal(length);
+        changed |= recordMessage(length);
       }
     } catch (IOException e) {
       // The socket buffer may have overflowed and dropped a notification.
@@ -95,17 +95,21 @@ public final class AddressEvents implements AutoCloseable {
     return changed;
   }
 
-  private boolean isRenewal(int length) throws IOException {
+  /**
+   * Records the message in the buffer, and returns whether it is more than the renewal of an
+   * address.
+   */
+  private boolean recordMessage(int length) throws IOException {
     var message = new NetlinkReply(buffer);
     if (length <= MESSAGE_BYTES) {
       message.read(length);
     }
     if (message.addresses.size() != 1 || !message.addresses.getFirst().managed()) {
       reported.clear();
-      return false;
+      return true;
     }
     HostNetwork.Address address = message.addresses.getFirst();
-    return !reported.add(new Place(address.ip(), address.prefixLength(), address.device()));
+    return reported.add(new Place(address.ip(), address.prefixLength(), address.device()));
   }
 
   /** Whether the kernel reports changes. */

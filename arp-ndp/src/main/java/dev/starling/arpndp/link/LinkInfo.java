@@ -47,7 +47,18 @@ public record LinkInfo(
 
   /** Returns the snapshot of an interface that does not exist. */
   public static LinkInfo absent(String name) {
-    return new LinkInfo(name, false, 0, false, false, 0, null, false, "", 0, List.of());
+    return new LinkInfo(
+        name,
+        /* present= */ false,
+        /* index= */ 0,
+        /* up= */ false,
+        /* carrier= */ false,
+        /* carrierChanges= */ 0,
+        /* mac= */ null,
+        /* noArp= */ false,
+        /* portOf= */ "",
+        /* mtu= */ 0,
+        List.of());
   }
 
   /** Whether service IPs may be announced and answered for here. */

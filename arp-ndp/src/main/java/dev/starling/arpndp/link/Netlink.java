@@ -92,7 +92,13 @@ public final class Netlink implements HostNetwork {
   /** Tries to add an address to the invalid link 0; the kernel checks the capability first. */
   @Override
   public boolean mayChange() throws IOException {
-    return exchange(NetlinkRequests.add(new ManagedAddress(PROBE, 32, 0, false), 1, false)).errno()
+    return exchange(
+                NetlinkRequests.add(
+                    new ManagedAddress(
+                        PROBE, /* prefixLength= */ 32, /* device= */ 0, /* preferred= */ false),
+                    /* seconds= */ 1,
+                    /* replace= */ false))
+            .errno()
         != NetlinkException.EPERM;
   }
 
@@ -121,12 +127,12 @@ public final class Netlink implements HostNetwork {
   @Override
   public void add(ManagedAddress address, int seconds) throws IOException {
     promoteSecondaries(address);
-    change(NetlinkRequests.add(address, seconds, false), NetlinkException.EEXIST);
+    change(NetlinkRequests.add(address, seconds, /* replace= */ false), NetlinkException.EEXIST);
   }
 
   @Override
   public void renew(ManagedAddress address, int seconds) throws IOException {
-    change(NetlinkRequests.add(address, seconds, true), 0);
+    change(NetlinkRequests.add(address, seconds, /* replace= */ true), 0);
   }
 
   @Override

@@ -79,7 +79,7 @@ public final class Announcements {
             new Ethernet(new MacAddress(group), mac),
             ip,
             IpAddresses.ipv6(IpAddresses.SOLICITED_NODE_HIGH, IpAddresses.ALL_NODES_LOW),
-            new NeighborAdvertisement.Flags(router, false, true),
+            new NeighborAdvertisement.Flags(router, /* solicited= */ false, /* override= */ true),
             ip,
             List.of(NdpOption.linkLayer(NdpOption.TARGET_LINK_LAYER, mac)))
         .encode();

@@ -65,7 +65,12 @@ public final class AnswerTable {
     InetAddress[] addresses = all.toArray(InetAddress[]::new);
     AnswerTable blank =
         new AnswerTable(
-            mac, addresses, new byte[addresses.length], new AddressIndex(addresses), null, false);
+            mac,
+            addresses,
+            new byte[addresses.length],
+            new AddressIndex(addresses),
+            /* proxied= */ null,
+            /* router= */ false);
     blank.mark(serviceIps, SERVICE);
     blank.mark(witnesses, WITNESS);
     return blank;

@@ -508,13 +508,13 @@ final class RunningSpeaker {
     return applications.stopLimit().plus(applications.handoverLimit()).plus(shutdown.limit());
   }
 
-  /** Returns whether this speaker should try to keep its IPs for the next one. */
-  boolean isRestart(Ending ending) throws InterruptedException {
+  /** Decides whether this speaker should try to keep its IPs for the next one. */
+  boolean decideRestart(Ending ending) throws InterruptedException {
     return inForce.restartGrace().isPositive()
         && switch (ending) {
           case STOP -> false;
           case RESTART -> true;
-          case TERMINATE -> plans.isRestarting();
+          case TERMINATE -> plans.inquireRestart();
         };
   }
 

@@ -110,7 +110,7 @@ public final class SpeakerApplication {
       running.reload();
     }
     toEnd.await();
-    boolean restart = running.isRestart(Objects.requireNonNull(ending.get()));
+    boolean restart = running.decideRestart(Objects.requireNonNull(ending.get()));
     Thread.ofPlatform().daemon().name("end-limit").start(this::haltLater);
     running.end(restart);
     return exitCode;

@@ -142,7 +142,9 @@ final class FailoverWarmUp {
   }
 
   private void configure(SortedSet<ServiceIp> ips, PlacementRules placement) {
-    var service = ServicePlan.alike("web", ips, new TreeSet<>(List.of(LINK)), null, false);
+    var service =
+        ServicePlan.alike(
+            "web", ips, new TreeSet<>(List.of(LINK)), /* nodes= */ null, /* unique= */ false);
     Set<InetAddress> peers = Set.of(PEER.address());
     var policy =
         new LinkPolicy(
@@ -191,7 +193,8 @@ final class FailoverWarmUp {
     var card = List.of(new LinkAddress(ServiceIp.of("192.0.2." + (100 + views)), 24));
     queue.post(
         new Event.KernelReported(
-            new KernelReport.Support(true, true, new TreeMap<>(Map.of(LINK, card)))));
+            new KernelReport.Support(
+                /* forwards= */ true, /* resets= */ true, new TreeMap<>(Map.of(LINK, card)))));
   }
 
   private long now() {
@@ -337,7 +340,8 @@ final class FailoverWarmUp {
 
   private void echo(List<MemberId> present, ViewId id) throws InterruptedException {
     descriptions++;
-    Description description = new Description(true, false, new TreeSet<>(List.of(LINK)));
+    Description description =
+        new Description(/* settled= */ true, /* draining= */ false, new TreeSet<>(List.of(LINK)));
     for (MemberId member : present.subList(1, present.size())) {
       Set<MacAddress> macs = member.equals(members.get(1)) ? Set.of(PEER_MAC) : Set.of();
       var plain =
@@ -372,7 +376,18 @@ final class FailoverWarmUp {
   /** Opens links that send nowhere. */
   private static final class SilentOpener implements LinkOpener {
     private final LinkInfo info =
-        new LinkInfo(LINK, true, 1, true, true, 1, MAC, false, "", 1_500, List.of());
+        new LinkInfo(
+            LINK,
+            /* present= */ true,
+            /* index= */ 1,
+            /* up= */ true,
+            /* carrier= */ true,
+            /* carrierChanges= */ 1,
+            MAC,
+            /* noArp= */ false,
+            /* portOf= */ "",
+            /* mtu= */ 1_500,
+            List.of());
 
     @Override
     public Opening open(

@@ -25,8 +25,11 @@ final class HeapGrowth {
     this.pauseNanosMax = pauseNanosMax;
   }
 
-  /** Whether to collect a heap of {@code bytes}; {@code over} means that its growth has ended. */
-  boolean isDue(long bytes, boolean over) {
+  /**
+   * Records the heap's size, and returns whether to collect it; {@code over} means that its growth
+   * has ended.
+   */
+  boolean sampleGrowth(long bytes, boolean over) {
     boolean rests = over || bytes == lastBytes;
     lastBytes = bytes;
     smallestBytes = Math.min(smallestBytes, bytes);
@@ -38,10 +41,11 @@ final class HeapGrowth {
   }
 
   /**
-   * Whether the JVM will soon start a full collection by itself: the heap has used two thirds of
-   * the free room in the old generation, whose size is three quarters of {@code bytesMax}.
+   * Records the heap's size, and returns whether the JVM will soon start a full collection by
+   * itself: the heap has used two thirds of the free room in the old generation, whose size is
+   * three quarters of {@code bytesMax}.
    */
-  boolean isNearlyFull(long bytes, long bytesMax) {
+  boolean sampleFullness(long bytes, long bytesMax) {
     smallestBytes = Math.min(smallestBytes, bytes);
     long roomBytes = bytesMax / 4 * 3 - smallestBytes;
     return bytes - smallestBytes >= Math.max(roomBytes / 3 * 2, bytesMax / 16);

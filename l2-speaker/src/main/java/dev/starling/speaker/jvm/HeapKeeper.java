@@ -106,15 +106,17 @@ public final class HeapKeeper {
 
   /** Collects if that is due. Called after a hint, and after a tick that needs it. */
   void check(long second, boolean hinted) throws InterruptedException {
-    if (isNearlyFull()) {
+    if (sampleFullness()) {
       collectWithNotice();
-    } else if ((hinted || second % LOOK_SECONDS == 0) && growth.isDue(jvm.heapBytes(), hinted)) {
+    } else if ((hinted || second % LOOK_SECONDS == 0)
+        && growth.sampleGrowth(jvm.heapBytes(), hinted)) {
       collect();
     }
   }
 
-  private boolean isNearlyFull() {
-    return growth.isNearlyFull(jvm.heapBytes(), jvm.heapBytesMax());
+  /** Measures the heap, and returns whether it is nearly full. */
+  private boolean sampleFullness() {
+    return growth.sampleFullness(jvm.heapBytes(), jvm.heapBytesMax());
   }
 
   private void collectWithNotice() throws InterruptedException {
@@ -138,7 +140,7 @@ public final class HeapKeeper {
 
   /** Collects once the speaker is idle and a core is free; gives up after about five seconds. */
   void collect() throws InterruptedException {
-    for (int tries = 1; tries <= TRIES && !isNearlyFull(); tries++) {
+    for (int tries = 1; tries <= TRIES && !sampleFullness(); tries++) {
       if (calm.getAsBoolean() && jvm.hasSpareCore() && calm.getAsBoolean()) {
         long pauseNanos = jvm.collect();
         growth.collected(jvm.heapBytes(), pauseNanos);

@@ -101,8 +101,11 @@ public interface PlanSource extends AutoCloseable {
   /** Receives each report of BGP, on FRR's thread. It must not block. */
   default void routesChanged(BgpReport report) {}
 
-  /** Returns whether SIGTERM is part of a restart. It may ask a server, for at most 2 s. */
-  default boolean isRestarting() throws InterruptedException {
+  /**
+   * Finds out whether SIGTERM is part of a restart, and logs the result. It may ask a server, for
+   * at most 2 s, and keeps what it learns for {@link #mustRemoveRules}.
+   */
+  default boolean inquireRestart() throws InterruptedException {
     return false;
   }
 

@@ -137,7 +137,13 @@ public final class GatewayLayout {
     for (InetAddress node : nodes) {
       if (new ServiceIp(node).isIpv6() == ipv6 && !node.isLoopbackAddress()) {
         routes.add(
-            route(slot, node, ipv6 ? 128 : 32, null, ipv6 ? HostNetwork.LOOPBACK : 0, false));
+            route(
+                slot,
+                node,
+                ipv6 ? 128 : 32,
+                /* via= */ null,
+                ipv6 ? HostNetwork.LOOPBACK : 0,
+                /* onLink= */ false));
       }
     }
     InetAddress any = ServiceIp.of(ipv6 ? "::" : "0.0.0.0").address();

@@ -99,7 +99,14 @@ final class PeerInquiry {
       SpeakerSettings.Peer peer = contact.peer();
       // With silent set, the peer would report that its own datagrams are blocked.
       byte[] data =
-          new Inquiry(false, false, false, config.port(), config.node(), peer.name()).encode();
+          new Inquiry(
+                  /* reply= */ false,
+                  /* silent= */ false,
+                  /* nameTaken= */ false,
+                  config.port(),
+                  config.node(),
+                  peer.name())
+              .encode();
       FrameRoute route = FrameRoute.of(local, peer.address());
       for (MasterKey key : hasAnswered(contact) ? List.<MasterKey>of() : keys.keys()) {
         byte[] frame = sealer.seal(key, keys.newest().id(), now(), route, data, 0, data.length);

@@ -118,7 +118,7 @@ public final class PortTable implements LinkOutput {
   @Override
   public boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) {
     Port port = ports.get(link);
-    if (port == null || !port.announce(items, this::maySend)) {
+    if (port == null || !port.announce(items, this::checkLeaseToSend)) {
       return false;
     }
     announced.accept(port, items);
@@ -245,7 +245,8 @@ public final class PortTable implements LinkOutput {
     return until == Long.MAX_VALUE || until - clock.getAsLong() > 0;
   }
 
-  private boolean maySend() {
+  /** Returns whether a frame may go out, and records a missing lease for {@link #pollUnleased}. */
+  private boolean checkLeaseToSend() {
     boolean valid = hasLease();
     leaseLapsed |= !valid;
     return valid && !silent;

@@ -303,14 +303,14 @@ public final class Ports {
           new Event.LinkSeen(
               new LinkState(
                   port.name(),
-                  false,
-                  false,
-                  false,
-                  false,
-                  null,
-                  0,
-                  false,
-                  0,
+                  /* present= */ false,
+                  /* up= */ false,
+                  /* carrier= */ false,
+                  /* usable= */ false,
+                  /* mac= */ null,
+                  /* index= */ 0,
+                  /* witness= */ false,
+                  /* flaps= */ 0,
                   port.addresses().general(),
                   List.of())));
     }

@@ -32,23 +32,41 @@ public record HookStatus(
   private static final long REPORT_WARNING_NANOS = 600_000_000_000L;
 
   public static HookStatus unused(String service, String command, long nowNanos) {
-    return new HookStatus(service, command, false, "", nowNanos, null, 0, 0, null);
+    return new HookStatus(
+        service,
+        command,
+        /* running= */ false,
+        /* reason= */ "",
+        nowNanos,
+        /* last= */ null,
+        /* successes= */ 0,
+        /* failures= */ 0,
+        /* drops= */ null);
   }
 
   public HookStatus started(String why, long nowNanos) {
-    return new HookStatus(service, command, true, why, nowNanos, last, successes, failures, drops);
+    return new HookStatus(
+        service, command, /* running= */ true, why, nowNanos, last, successes, failures, drops);
   }
 
   public HookStatus ended(Exit exit, long nowNanos) {
     if (exit.kind() == Exit.Kind.WITHDRAWN) {
       return new HookStatus(
-          service, command, false, reason, nowNanos, last, successes, failures, drops);
+          service,
+          command,
+          /* running= */ false,
+          reason,
+          nowNanos,
+          last,
+          successes,
+          failures,
+          drops);
     }
     int good = exit.kind() == Exit.Kind.SUCCESS ? 1 : 0;
     return new HookStatus(
         service,
         command,
-        false,
+        /* running= */ false,
         reason,
         nowNanos,
         exit,

@@ -25,7 +25,16 @@ final class AbsentRound {
       throws IOException {
     List<Entry> targets =
         request.ports().stream()
-            .map(it -> new Entry(it.port(), it.mac(), it.address(), true, Listening.UNKNOWN, 0, 0))
+            .map(
+                it ->
+                    new Entry(
+                        it.port(),
+                        it.mac(),
+                        it.address(),
+                        /* hasIp= */ true,
+                        Listening.UNKNOWN,
+                        /* atIp= */ 0,
+                        /* atNode= */ 0))
             .toList();
     if (!host.isOnKubernetes()) {
       return ofHost(host, request.peer(), targets, number);

@@ -173,7 +173,13 @@ public final class ServiceProber {
       send.accept(
           peer,
           new ServiceProbeMessage(
-                  true, request.round(), request.kind(), proxy, 0, entries, List.of())
+                  /* reply= */ true,
+                  request.round(),
+                  request.kind(),
+                  proxy,
+                  /* token= */ 0,
+                  entries,
+                  List.of())
               .encode());
     } catch (IOException e) {
       host.doubt();

@@ -211,7 +211,11 @@ public final class DeadPods implements Membership.Listener {
     if (members.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    if (!enabled || !rules.isPossible(expected.values(), System.nanoTime())) {
+    boolean wanted = enabled;
+    if (wanted) {
+      rules.inspectIfDue(expected.values(), System.nanoTime());
+    }
+    if (!wanted || !rules.obstacle().isEmpty()) {
       avoidance = null;
       problems = enabled ? AvoidanceProblems.ofAvoidance(rules.obstacle(), List.of()) : List.of();
       return rules.apply(Avoidance.Rules.NONE, System.nanoTime());

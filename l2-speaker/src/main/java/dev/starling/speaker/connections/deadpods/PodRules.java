@@ -61,8 +61,8 @@ final class PodRules {
     return table;
   }
 
-  /** Whether the kernel and the data plane allow the rules, in the families of these hosts. */
-  boolean isPossible(Collection<List<ServiceIp>> hosts, long nowNanos) {
+  /** Renews {@link #obstacle} and {@link #gap} once a minute, for the families of these hosts. */
+  void inspectIfDue(Collection<List<ServiceIp>> hosts, long nowNanos) {
     if (!hosts.isEmpty() && Instants.hasCome(inspectNanos, nowNanos)) {
       inspectNanos = Instants.after(nowNanos, INSPECT_MILLIS);
       try {
@@ -83,7 +83,6 @@ final class PodRules {
         obstacle = refusal(e);
       }
     }
-    return obstacle.isEmpty();
   }
 
   static String refusal(IOException e) {

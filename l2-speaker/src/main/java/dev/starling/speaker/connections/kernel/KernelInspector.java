@@ -174,7 +174,7 @@ final class KernelInspector {
     try {
       boolean due = System.nanoTime() - reviewNanos >= 0;
       // A review that fails is repeated in the next turn.
-      needsReview |= hasHostChanged() || next != null || due || bypassed != wasBypassed;
+      needsReview |= pollHostChanges() || next != null || due || bypassed != wasBypassed;
       if (needsReview) {
         review(current, due);
         needsReview = false;
@@ -202,7 +202,8 @@ final class KernelInspector {
     return counted.isEmpty() ? rest : Math.min(rest, countNanos - now);
   }
 
-  private boolean hasHostChanged() {
+  /** Takes the host's changes since the last call, and returns whether there were any. */
+  private boolean pollHostChanges() {
     if (changes == null) {
       changes = new HostChanges("card-events", REACTION, routine::wake);
     }

@@ -156,7 +156,7 @@ final class GatewayKeeper implements AutoCloseable {
             GatewayProblem.GATEWAY_RULES_REFUSED.of(
                 "The gateway " + hop.gateway() + " exceeds the limit.",
                 "Use at most " + GatewayLayout.GATEWAYS_MAX + " gateways in each IP family."));
-      } else if (survey.unnumbered.contains(hop) && !answers(hop, card) && !layout.isInForce(hop)) {
+      } else if (survey.unnumbered.contains(hop) && !solicit(hop, card) && !layout.isInForce(hop)) {
         // Only an answer shows that the gateway is on this link.
         inUse.add(hop);
         diagnose(survey, hop, card);
@@ -185,7 +185,7 @@ final class GatewayKeeper implements AutoCloseable {
           misdirected,
           "is on " + card.name() + ", and not on that IP's link",
           "Name the router's address in the IP's subnet.");
-    } else if (isSilent(hop, card)) {
+    } else if (timeSilence(hop, card) > SILENCE_NANOS) {
       unreachable(
           survey,
           hop,
@@ -244,10 +244,11 @@ final class GatewayKeeper implements AutoCloseable {
   }
 
   /*
+   * Asks for the gateway's MAC address, and returns whether the gateway counts as present.
    * The kernel's ARP requests come from another subnet's address, which many routers ignore. They
    * answer a probe from 0.0.0.0, and the kernel learns from that reply too.
    */
-  private boolean answers(Hop hop, Card card) throws IOException {
+  private boolean solicit(Hop hop, Card card) throws IOException {
     boolean resolved = neighbours.isResolved(hop.link(), hop.gateway());
     MacAddress mac = card.mac();
     if (mac != null
@@ -264,17 +265,20 @@ final class GatewayKeeper implements AutoCloseable {
     return neighbours.isResolved(hop.link(), hop.gateway()) || isDenied();
   }
 
-  /* Without NET_ADMIN the speaker cannot make the kernel ask. */
-  private boolean isSilent(Hop hop, Card card) throws IOException {
+  /**
+   * Starts or ends the timing of a gateway's silence, and returns its length in nanoseconds.
+   * Without NET_ADMIN the speaker cannot make the kernel ask, so no silence counts.
+   */
+  private long timeSilence(Hop hop, Card card) throws IOException {
     if (card.mac() == null
         || !card.running()
         || neighbours.isResolved(hop.link(), hop.gateway())
         || isDenied()) {
       silentSinceNanos.remove(hop);
-      return false;
+      return 0;
     }
     long nowNanos = System.nanoTime();
-    return nowNanos - silentSinceNanos.computeIfAbsent(hop, _ -> nowNanos) > SILENCE_NANOS;
+    return nowNanos - silentSinceNanos.computeIfAbsent(hop, _ -> nowNanos);
   }
 
   private void unreachable(GatewaySurvey survey, Hop hop, String why, String remedy) {

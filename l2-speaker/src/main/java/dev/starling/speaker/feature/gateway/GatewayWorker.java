@@ -79,7 +79,7 @@ final class GatewayWorker implements FeatureEdge, Upkeep.Keeper {
     boolean wanted = !current.linkPolicy().gateways().isEmpty();
     GatewayKeeper active = keeper;
     if (active == null) {
-      if (!wanted && !findsLeftovers()) {
+      if (!wanted && !searchLeftoversOnce()) {
         return Routine.UNTIL_WOKEN;
       }
       active = new GatewayKeeper(host);
@@ -92,7 +92,8 @@ final class GatewayWorker implements FeatureEdge, Upkeep.Keeper {
     return wanted || !problems.isEmpty() ? POLL_NANOS : Routine.UNTIL_WOKEN;
   }
 
-  private boolean findsLeftovers() {
+  /** Looks for an earlier speaker's rules at the first call, and returns whether it found some. */
+  private boolean searchLeftoversOnce() {
     if (searched) {
       return false;
     }

@@ -38,7 +38,9 @@ public final class FileSource {
   private final Surroundings host;
   private final InstantSource clock;
   private final WatchedFile configFile;
-  private ConfigFile.Reading reading = new ConfigFile.Reading(List.of(), null, false, null);
+  private ConfigFile.Reading reading =
+      new ConfigFile.Reading(
+          List.of(), /* keyFile= */ null, /* kubernetes= */ false, /* config= */ null);
   private @Nullable String unreadable;
   private @Nullable String unsafe;
   private @Nullable WatchedFile keyFile;

@@ -299,7 +299,7 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   @Override
-  public boolean isRestarting() throws InterruptedException {
+  public boolean inquireRestart() throws InterruptedException {
     ClusterConnection open = connection;
     Termination termination =
         open == null ? Termination.stop("the speaker has not started") : open.termination();
