@@ -20,7 +20,7 @@ import tools.jackson.core.JsonParser;
  * at most {@value ApiObject#LABELS_MAX} labels. {@code LabelsTest} shows that limit.
  */
 public final class MetadataReader {
-  private static final Predicate<String> NONE = _ -> false;
+  private static final Notes NO_NOTES = new Notes(_ -> false, 0);
 
   private final Predicate<String> labelWanted;
   private final Predicate<String> annotationWanted;
@@ -65,17 +65,17 @@ public final class MetadataReader {
 
   /** Keeps no labels and no annotations. */
   public static MetadataReader bare() {
-    return withLabel(NONE);
+    return withLabel(_ -> false);
   }
 
   /** Keeps the matching labels, and no annotations. */
   public static MetadataReader withLabel(Predicate<String> wanted) {
-    return new MetadataReader(wanted, NONE, new Notes(NONE, 0), null);
+    return new MetadataReader(wanted, _ -> false, NO_NOTES, null);
   }
 
   /** Keeps the matching annotations, and no labels. */
   public static MetadataReader withAnnotation(Predicate<String> wanted) {
-    return new MetadataReader(NONE, wanted, new Notes(NONE, 0), null);
+    return new MetadataReader(_ -> false, wanted, NO_NOTES, null);
   }
 
   /**
@@ -83,7 +83,7 @@ public final class MetadataReader {
    * share the strings. Such a reader is for one thread.
    */
   public static MetadataReader whole(Predicate<String> annotationWanted, Interner<String> shared) {
-    return new MetadataReader(_ -> true, annotationWanted, new Notes(NONE, 0), shared);
+    return new MetadataReader(_ -> true, annotationWanted, NO_NOTES, shared);
   }
 
   /** Returns a reader that also keeps the first matching keys of annotations, without values. */
