@@ -6,6 +6,7 @@ import dev.starling.core.Note;
 import dev.starling.core.Owners;
 import dev.starling.core.announce.serviceroute.RouteWish;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.CommandScheduler;
@@ -337,7 +338,7 @@ final class MixedHost {
   private boolean isSuspendedByAPeer() {
     return cluster.nodes.stream()
         .filter(it -> it.isAwake(cluster.nowNanos()))
-        .flatMap(it -> it.speaker.diagnosis().balance().values().stream())
+        .flatMap(it -> BalancedIps.in(it.speaker.diagnosis().features()).values().stream())
         .anyMatch(it -> it.leftOut().get(name) == BalanceStatus.LeftOut.CLIENTS_FAIL);
   }
 

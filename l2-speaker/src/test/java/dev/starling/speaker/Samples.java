@@ -7,6 +7,7 @@ import dev.starling.core.Silence;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class Samples {
           new Note.RoleChanged("db", "primary", 3),
           new Note.ConnectionDrainBegan("10.0.0.80", 2),
           new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
-          new Note.SharesChanged(
+          new SharesChanged(
               "10.0.0.80", 2, BalanceSamples.of("web", Map.of("n1", 1, "n2", 3), Map.of(), null)),
           new Note.StallBegan("n2", 3_000),
           new Note.StallEnded("n2", "resumed", 640),

@@ -1,7 +1,6 @@
 package dev.starling.core;
 
 import dev.starling.core.absence.restart.Grace;
-import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -101,9 +100,6 @@ public sealed interface Note {
 
   /** The drain of {@code ips} IPs is over, and {@code connections} were still open. */
   record ConnectionDrainEnded(String ip, int ips, int connections, String reason) implements Note {}
-
-  /** The shares of so many balanced {@code ips} have changed; {@code ip} is the first of them. */
-  record SharesChanged(String ip, int ips, BalanceStatus status) implements Note {}
 
   /**
    * After repeated {@code failures}, this node must stay healthy for {@code delayMillis} before it

@@ -252,7 +252,9 @@ class BalanceSimTest {
           run.placed.failback = Duration.ZERO;
           run.tcp.unable.add(1);
           run.startAll();
-          var routed = new Event.KernelReported(new BucketReport.ReturnRoutes(true, true));
+          var routed =
+              new Event.KernelReported(
+                  new BucketReport.ReturnRoutes(/* ipv4= */ true, /* ipv6= */ true));
           run.cluster.nodes.stream()
               .filter(it -> it.index != 2)
               .forEach(it -> run.cluster.step(it, routed));

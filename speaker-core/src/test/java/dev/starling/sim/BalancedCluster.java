@@ -6,6 +6,7 @@ import dev.starling.core.Event;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
@@ -113,7 +114,8 @@ final class BalancedCluster {
   /** Returns the owner's view of the first IP. */
   BalanceStatus status() {
     SimNode owner = cluster.nodes.get(owner(ips.getFirst()));
-    return Objects.requireNonNull(owner.speaker.diagnosis().balance().get(ips.getFirst()));
+    return Objects.requireNonNull(
+        BalancedIps.in(owner.speaker.diagnosis().features()).get(ips.getFirst()));
   }
 
   /** Checks that new connections reach exactly these hosts, and that the status says so. */

@@ -120,8 +120,8 @@ final class KernelHost {
                         next == null ? null : next.address(ip.isIpv6()),
                         tail == null ? null : tail.address(ip.isIpv6()),
                         onward == null ? null : onward.address(ip.isIpv6()),
-                        false,
-                        false),
+                        /* wide= */ false,
+                        /* drops= */ false),
                 Set::of));
   }
 

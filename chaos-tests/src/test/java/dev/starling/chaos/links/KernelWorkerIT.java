@@ -107,7 +107,7 @@ class KernelWorkerIT extends KernelCase {
     KernelHost owner = start("n2");
     List<Stream> streams = connect(old);
     String link = owner.support().cards().firstKey();
-    owner.forward(Map.of(new Hop(link, 0, null, null, null, false, true), KernelHost.IPS));
+    owner.forward(Map.of(Hop.droppingAll(link), KernelHost.IPS));
     List<Stream> own = connect(owner);
     for (Stream each : streams) {
       each.client().getOutputStream().write(7);

@@ -6,6 +6,7 @@ import dev.starling.core.Owners;
 import dev.starling.core.RestartState;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.KeyConvergence;
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.membership.KeyStretching;
@@ -311,7 +312,8 @@ final class RunningSpeaker {
   }
 
   private boolean isNote(Problem problem) {
-    return BestEffortNotes.isNote(problem, inForce, !loop.diagnosis().balance().isEmpty());
+    return BestEffortNotes.isNote(
+        problem, inForce, !BalancedIps.in(loop.diagnosis().features()).isEmpty());
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.starling.core.Note;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
+import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.core.health.PrivateText;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
@@ -44,7 +45,7 @@ final class Examples {
         new Note.Suspected("n2", 203),
         new Note.ConnectionDrainBegan("10.0.0.80", 2),
         new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
-        new Note.SharesChanged(IP, 2, BalanceSamples.of("web", Map.of("n1", 1), Map.of(), null)),
+        new SharesChanged(IP, 2, BalanceSamples.of("web", Map.of("n1", 1), Map.of(), null)),
         new Note.StallBegan("n2", 3_000),
         new Note.StallEnded("n2", "resumed", 640),
         new Note.DampingBegan("web", 2, 5_000),

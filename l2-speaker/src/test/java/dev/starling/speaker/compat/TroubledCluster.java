@@ -194,7 +194,6 @@ final class TroubledCluster implements AutoCloseable {
                 List.of(),
                 List.of(),
                 PathStatus.NONE,
-                Map.of(),
                 ServiceProbeStatus.NONE,
                 List.of(),
                 FeatureValues.NONE))

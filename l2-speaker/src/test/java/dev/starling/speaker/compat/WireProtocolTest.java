@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Description;
 import dev.starling.core.PeerMessage;
+import dev.starling.core.connections.balance.OfferField;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.core.step.wire.ProtocolBits;
@@ -79,7 +80,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.DAMPING + " has the failback delays");
     lines.add("field " + FieldCodec.CUT_OFF + " says that the sender was cut off");
     lines.add("field " + FieldCodec.PATHS + " has the token of the path probes");
-    lines.add("field " + FieldCodec.OFFERS + " has the offers to serve balanced IPs");
+    lines.add("field " + OfferField.TYPE + " has the offers to serve balanced IPs");
     lines.add("field " + FieldCodec.PROVIDER_CALLS + " has the calls to a provider");
     lines.add("field " + FieldCodec.NOT_SERVING + " has the absent nodes that do not serve");
     lines.add("field " + FieldCodec.VOTE_ONLY + " marks a member that only votes");

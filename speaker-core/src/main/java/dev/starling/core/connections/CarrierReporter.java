@@ -1,40 +1,28 @@
 package dev.starling.core.connections;
 
 import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.HolderReport.Flag;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.requests.KernelReport;
-import dev.starling.core.connections.ring.LocalDrains;
-import dev.starling.core.connections.ring.PeerHolders;
-import dev.starling.core.connections.ring.Ranks;
 import dev.starling.core.step.StepContext;
 import dev.starling.election.ServiceIp;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the report in which this node tells its peers whose connections it carries. */
 final class CarrierReporter {
   private final StepContext step;
-  private final Map<ServiceIp, KeptIp> ips;
-  private final LocalDrains drains;
-  private final Ranks ranks;
-  private final PeerHolders peers;
+  private final RingState ring;
+  private final OwnHoldings own;
   private boolean restarting;
 
-  /** Follows the map {@code ips}, which has the IPs that keep connections. */
-  CarrierReporter(
-      StepContext step,
-      Map<ServiceIp, KeptIp> ips,
-      LocalDrains drains,
-      Ranks ranks,
-      PeerHolders peers) {
+  CarrierReporter(StepContext step, RingState ring, OwnHoldings own) {
     this.step = step;
-    this.ips = ips;
-    this.drains = drains;
-    this.ranks = ranks;
-    this.peers = peers;
+    this.ring = ring;
+    this.own = own;
   }
 
   void beginRestart() {
@@ -45,35 +33,48 @@ final class CarrierReporter {
     return restarting;
   }
 
-  /**
-   * Returns the report, or null if no IP keeps connections.
-   *
-   * @param ready whether this speaker has taken over its predecessor's rules
-   */
-  @Nullable HolderReport build(KernelReport.Support support, boolean ready, boolean stopping) {
-    if (ips.isEmpty()) {
+  /** Returns the report, or null if no IP keeps connections. */
+  @Nullable HolderReport build(boolean stopping) {
+    if (own.ips().isEmpty()) {
       return null;
     }
-    Set<Integer> draining = ready && support.forwards() ? drainingKeys() : new HashSet<>();
-    Set<Integer> serving = new HashSet<>(ranks.declared());
+    KernelReport.Support support = own.support();
+    Set<Integer> draining = own.isReady() && support.forwards() ? drainingKeys() : new HashSet<>();
+    Set<Integer> serving = new HashSet<>(ring.ranks().declared());
     serving.removeAll(draining);
     return new HolderReport(
-        support.forwards() && ips.values().stream().anyMatch(it -> it.rule().drains()),
-        support.resets(),
-        ready,
-        restarting || stopping,
-        stopping,
+        flags(stopping),
         List.copyOf(support.cards().values()),
         draining,
         serving,
-        ready ? peers.absences(step.viewNanos()) : List.of(),
-        ranks.aboveZero());
+        own.isReady() ? ring.peers().absences(step.viewNanos()) : List.of(),
+        ring.ranks().aboveZero());
+  }
+
+  private Set<Flag> flags(boolean stopping) {
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    if (own.support().forwards() && !own.drainable().isEmpty()) {
+      flags.add(Flag.FORWARDS);
+    }
+    if (own.support().resets()) {
+      flags.add(Flag.RESETS);
+    }
+    if (own.isReady()) {
+      flags.add(Flag.READY);
+    }
+    if (restarting || stopping) {
+      flags.add(Flag.LEAVING);
+    }
+    if (stopping) {
+      flags.add(Flag.STOPPING);
+    }
+    return flags;
   }
 
   private Set<Integer> drainingKeys() {
     Set<Integer> keys = new HashSet<>();
-    for (ServiceIp each : drains.all().keySet()) {
-      KeptIp ip = ips.get(each);
+    for (ServiceIp each : ring.drains().all().keySet()) {
+      KeptIp ip = own.ips().get(each);
       if (ip != null && ip.rule().drains()) {
         keys.add(ip.key());
       }

@@ -6,9 +6,11 @@ import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.connections.ring.AbsentHolder;
 import dev.starling.core.connections.ring.Departures;
+import dev.starling.core.connections.ring.LocalDrains;
 import dev.starling.core.connections.ring.PeerHolders;
-import dev.starling.core.ownership.Assignment;
+import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import java.util.HashMap;
@@ -20,42 +22,42 @@ import java.util.stream.Collectors;
 
 /** Tells the edge who gets this node's list of connections, and whose clients to wake. */
 final class ResetRequests {
-  /**
-   * What this node knows at one step.
-   *
-   * @param ips those with {@code reset}
-   * @param serving the IPs that it serves
-   * @param draining the IPs that it drains
-   */
-  record State(
-      List<KeptIp> ips,
-      Set<ServiceIp> serving,
-      Set<ServiceIp> draining,
-      Assignment assignment,
-      List<BgpStatus.Route> routes,
-      Set<String> members,
-      boolean leaseHeld) {
-    boolean holds(KeptIp ip) {
-      return serving.contains(ip.ip()) || draining.contains(ip.ip());
-    }
-  }
-
+  private final StepContext step;
   private final String node;
   private final PeerHolders peers;
+  private final LocalDrains drains;
+  private final OwnHoldings own;
+  private final WakerChoice wakers;
   private final Departures departures;
   private Map<MemberId, Set<ServiceIp>> replicas = Map.of();
 
-  ResetRequests(String node, PeerHolders peers) {
-    this.node = node;
-    this.peers = peers;
+  ResetRequests(StepContext step, RingState ring, OwnHoldings own, WakerChoice wakers) {
+    this.step = step;
+    this.own = own;
+    this.wakers = wakers;
+    node = ring.node();
+    peers = ring.peers();
+    drains = ring.drains();
     departures = new Departures(node);
   }
 
-  void replicate(Map<MemberId, Set<ServiceIp>> next, StepEffects out) {
+  /** Sends the requests that are due, and returns when to call again. */
+  long update(ElectedState elected, List<BgpStatus.Route> routes, long nowNanos, StepEffects out) {
+    List<KeptIp> ips =
+        own.ips().values().stream()
+            .filter(it -> own.support().resets() && it.rule().reset())
+            .toList();
+    Map<MemberId, Set<ServiceIp>> next =
+        wakers.of(ips.stream().filter(this::holds).toList(), elected.facts());
     if (!next.equals(replicas)) {
       replicas = next;
       out.send(new Effect.AskKernel(new KernelRequest.Replicate(next)));
     }
+    return own.isReady() ? wake(ips, elected, routes, nowNanos, out) : Instants.NEVER;
+  }
+
+  private boolean holds(KeptIp ip) {
+    return own.serving().contains(ip.ip()) || drains.all().containsKey(ip.ip());
   }
 
   /** Whether no clients wait to be woken. */
@@ -64,11 +66,16 @@ final class ResetRequests {
   }
 
   /** Asks to wake the clients that are due, and returns when to call again. */
-  long follow(State state, long nowNanos, StepEffects out) {
+  private long wake(
+      List<KeptIp> ips,
+      ElectedState elected,
+      List<BgpStatus.Route> routes,
+      long nowNanos,
+      StepEffects out) {
     // A lone node that finds several hosts silent is more likely cut off itself.
     boolean trusted =
-        state.leaseHeld
-            && (state.members.size() > 1
+        step.hasLease()
+            && (elected.facts().size() > 1
                 || peers.absent().stream().filter(AbsentHolder::isDead).count() == 1);
     Set<String> dead = new HashSet<>();
     Set<String> vanished = new HashSet<>();
@@ -76,56 +83,57 @@ final class ResetRequests {
       if (!each.report.leaving()) {
         vanished.add(each.node);
       }
-      if (each.isDead() && trusted && !state.members.contains(each.node)) {
+      if (each.isDead() && trusted && !elected.facts().containsKey(each.node)) {
         dead.add(each.node);
-        reset(each, state, out);
+        reset(each, ips, routes, out);
       } else if (!each.isDead() && !each.reset.isEmpty()) {
         each.reset.clear();
         out.send(new Effect.AskKernel(new KernelRequest.CancelReset(each.node)));
       }
     }
-    return departures.follow(places(state), vanished::contains, dead::contains, nowNanos, out);
+    return departures.follow(
+        places(ips, elected), vanished::contains, dead::contains, nowNanos, out);
   }
 
   /** Resets a dead host's connections to the IPs that this node serves, once. */
-  private static void reset(AbsentHolder host, State state, StepEffects out) {
+  private void reset(
+      AbsentHolder host, List<KeptIp> ips, List<BgpStatus.Route> routes, StepEffects out) {
     Set<ServiceIp> due =
-        state.ips.stream()
+        ips.stream()
             .map(KeptIp::ip)
-            .filter(ip -> state.serving.contains(ip) && !host.reset.contains(ip))
+            .filter(ip -> own.serving().contains(ip) && !host.reset.contains(ip))
             .collect(Collectors.toSet());
     if (host.reset.addAll(due)) {
-      boolean shared = state.routes.stream().anyMatch(route -> due.contains(route.ip()));
+      boolean shared = routes.stream().anyMatch(route -> due.contains(route.ip()));
       out.send(new Effect.AskKernel(new KernelRequest.Reset(host.node, due, shared)));
     }
   }
 
-  private Map<ServiceIp, Departures.Place> places(State state) {
+  private Map<ServiceIp, Departures.Place> places(List<KeptIp> ips, ElectedState elected) {
     Map<Integer, Set<String>> holders = new HashMap<>();
-    if (!state.ips.isEmpty()) {
+    if (!ips.isEmpty()) {
       peers.live().forEach((peer, report) -> add(peer, report.serving(), holders));
       peers.live().forEach((peer, report) -> add(peer, report.draining(), holders));
       peers.absent().forEach(each -> add(each.node, each.held.keySet(), holders));
     }
     Map<ServiceIp, Departures.Place> places = new HashMap<>();
-    for (KeptIp ip : state.ips) {
+    for (KeptIp ip : ips) {
       Set<String> hosts = new HashSet<>(holders.getOrDefault(ip.key(), Set.of()));
-      String owner = state.assignment.owners().get(ip.ip());
-      boolean elected = state.assignment.services().apply(ip.ip()) != null;
+      String owner = elected.assignment().owners().get(ip.ip());
+      boolean hasElection = elected.assignment().services().apply(ip.ip()) != null;
       if (owner != null) {
         hosts.add(owner);
-      } else if (!elected && !ip.rule().drains()) {
+      } else if (!hasElection && !ip.rule().drains()) {
         // No report tells who announces such an IP.
-        hosts.addAll(state.members);
+        hosts.addAll(elected.facts().keySet());
       }
       hosts.remove(node);
-      if (state.holds(ip)) {
+      if (holds(ip)) {
         hosts.add(node);
       }
-      boolean reachable = state.leaseHeld && (owner != null || !elected);
-      places.put(
-          ip.ip(),
-          new Departures.Place(hosts, reachable, state.serving.contains(ip.ip()), ip.managed()));
+      boolean reachable = step.hasLease() && (owner != null || !hasElection);
+      boolean served = own.serving().contains(ip.ip());
+      places.put(ip.ip(), new Departures.Place(hosts, reachable, served, ip.managed()));
     }
     return places;
   }

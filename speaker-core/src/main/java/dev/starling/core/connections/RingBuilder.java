@@ -1,13 +1,8 @@
 package dev.starling.core.connections;
 
-import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.requests.KernelReport;
-import dev.starling.core.connections.ring.CutOff;
-import dev.starling.core.connections.ring.Forwarding;
-import dev.starling.core.connections.ring.HostSilence;
 import dev.starling.core.connections.ring.LocalDrains;
-import dev.starling.core.connections.ring.PeerHolders;
 import dev.starling.core.connections.ring.Ranks;
 import dev.starling.core.connections.ring.Rings;
 import dev.starling.core.step.time.Instants;
@@ -17,54 +12,49 @@ import java.util.Set;
 
 /** Decides for which IPs this node passes packets on, and builds their {@link Rings}. */
 final class RingBuilder {
-  /** What it only reads. */
-  record Inputs(
-      String node,
-      MemberTable members,
-      PeerHolders peers,
-      HostSilence silence,
-      CutOff cutOff,
-      Forwarding forwarding) {}
-
-  private final Inputs in;
+  private final RingState ring;
   private final Ranks ranks;
   private final LocalDrains drains;
   private Set<String> lastMajority = Set.of();
   private long deadlineNanos = Instants.NEVER;
 
-  RingBuilder(Inputs in, Ranks ranks, LocalDrains drains) {
-    this.in = in;
-    this.ranks = ranks;
-    this.drains = drains;
+  RingBuilder(RingState ring) {
+    this.ring = ring;
+    ranks = ring.ranks();
+    drains = ring.drains();
   }
 
   Rings build(
       List<KeptIp> ips, Set<ServiceIp> serving, KernelReport.Support support, long nowNanos) {
     Set<Integer> declared = ranks.declared();
+    if (2 * (ring.peers().live().size() + 1) > ring.members().knownNodes().size()) {
+      lastMajority = Set.copyOf(ring.peers().live().keySet());
+    }
     boolean doubts = mayBeCutOff(nowNanos);
     Rings.Knowledge knowledge =
-        in.cutOff.isOutdated()
+        ring.cutOff().isOutdated()
             ? Rings.Knowledge.OUTDATED
-            : doubts || in.peers.isAnyMerging()
+            : doubts || ring.peers().isAnyMerging()
                 ? Rings.Knowledge.PARTIAL
                 : Rings.Knowledge.COMPLETE;
     var next =
         new Rings(
-            in.node,
+            ring.node(),
             support.cards(),
-            in.peers,
-            in.silence,
+            ring.peers(),
+            ring.silence(),
             ranks,
-            in.members.knownNodes().size(),
+            ring.members().knownNodes().size(),
             knowledge);
     deadlineNanos =
         Instants.earlier(
-            ranks.expire(nowNanos), doubts ? in.cutOff.rejoinedNanos() : Instants.NEVER);
+            ranks.expire(nowNanos), doubts ? ring.cutOff().rejoinedNanos() : Instants.NEVER);
     for (KeptIp ip : ips) {
       boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
       // The rule of a host without a speaker cannot change, and may still lead here.
-      boolean needed = own || (in.forwarding.covers(ip.ip()) && in.peers.isHeldByAbsent(ip));
-      boolean linked = declared.contains(ip.key()) && in.forwarding.covers(ip.ip());
+      boolean needed =
+          own || (ring.forwarding().covers(ip.ip()) && ring.peers().isHeldByAbsent(ip));
+      boolean linked = declared.contains(ip.key()) && ring.forwarding().covers(ip.ip());
       if (needed || linked || drains.passesOn(ip.ip())) {
         next.add(ip, own);
       }
@@ -79,11 +69,8 @@ final class RingBuilder {
 
   /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
   private boolean mayBeCutOff(long nowNanos) {
-    if (2 * (in.peers.live().size() + 1) > in.members.knownNodes().size()) {
-      lastMajority = Set.copyOf(in.peers.live().keySet());
-    }
-    return lastMajority.stream().anyMatch(in.peers::mayRunElsewhere)
-        && !Instants.hasCome(in.cutOff.rejoinedNanos(), nowNanos);
+    return lastMajority.stream().anyMatch(ring.peers()::mayRunElsewhere)
+        && !Instants.hasCome(ring.cutOff().rejoinedNanos(), nowNanos);
   }
 
   /** Returns when {@link #build} must run again. */

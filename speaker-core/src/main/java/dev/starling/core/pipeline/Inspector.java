@@ -147,7 +147,6 @@ public final class Inspector {
         parts.damping.delays(),
         parts.linkChecks.peerSubnets(),
         parts.connections.paths().status(),
-        parts.connections.balance(),
         parts.probes.status(),
         parts.primaries.status(),
         features);

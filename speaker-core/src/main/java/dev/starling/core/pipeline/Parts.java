@@ -20,6 +20,7 @@ import dev.starling.core.cluster.UniqueGuard;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.connections.Connections;
 import dev.starling.core.connections.balance.Admission;
+import dev.starling.core.connections.balance.Balancing;
 import dev.starling.core.connections.balance.Graces;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.health.serviceprobe.ServiceProbes;
@@ -132,13 +133,12 @@ final class Parts {
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
 
     stale = new StalePlans(node, members, local.exchange(), ownership);
-    var graces = new Graces(restarts::isInGrace, restarts::revision);
+
     probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
     damping =
         new FailbackDamping(step, local, table, placement, restarts::isRestarting, this::shares);
-    connections =
-        new Connections(
-            step, members, table, new Admission(placement.rank(), probes, damping::delays), graces);
+    connections = new Connections(step, members, table, placement.health());
+    connections.divideFlowsWith(newBalancing());
     addresses =
         new HostAddresses(step, placement.health(), links::hasLostCard, List.of(new OwnerRoutes()));
 
@@ -221,6 +221,12 @@ final class Parts {
         l2.segment(),
         new ClaimRules.Others(
             () -> ruleSources, () -> probes.awaitingRules(), delays::rule, primaries::rule));
+  }
+
+  private Balancing newBalancing() {
+    var admission = new Admission(placement.rank(), probes, damping::delays);
+    var graces = new Graces(restarts::isInGrace, restarts::revision);
+    return new Balancing(step.node(), local.members(), table, connections, admission, graces);
   }
 
   private Candidacy newCandidacy() {

@@ -1,5 +1,6 @@
 package dev.starling.status.balance;
 
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.status.cluster.FeatureOverview;
@@ -24,7 +25,7 @@ public final class BalanceStatusFeature implements StatusFeature {
 
   @Override
   public Record nodeFields(String node, Diagnosis diagnosis) {
-    return new BalanceFields.OfNode(BalanceReport.of(node, diagnosis.balance()));
+    return new BalanceFields.OfNode(BalanceReport.of(node, BalancedIps.in(diagnosis.features())));
   }
 
   @Override

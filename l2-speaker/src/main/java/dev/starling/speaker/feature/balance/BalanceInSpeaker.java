@@ -2,6 +2,7 @@ package dev.starling.speaker.feature.balance;
 
 import dev.starling.core.Note;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.speaker.connections.kernel.ForwardingExtension;
 import dev.starling.speaker.feature.FeatureContext;
 import dev.starling.speaker.feature.FeatureEdge;
@@ -31,10 +32,10 @@ public final class BalanceInSpeaker implements SpeakerFeature {
 
   @Override
   public @Nullable NoteLine lineOf(Note note) {
-    return note instanceof Note.SharesChanged changed ? sharesChanged(changed) : null;
+    return note instanceof SharesChanged changed ? sharesChanged(changed) : null;
   }
 
-  private static NoteLine sharesChanged(Note.SharesChanged changed) {
+  private static NoteLine sharesChanged(SharesChanged changed) {
     BalanceStatus status = changed.status();
     List<String> groups = new ArrayList<>();
     for (BalanceStatus.Shares group : status.groups()) {

@@ -31,7 +31,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   /** Returns the line for a note, unless an optional feature has the words for it. */
   public static NoteLine of(Note note) {
     return switch (note) {
-      case Note.OfFeature _, Note.SharesChanged _ ->
+      case Note.OfFeature _ ->
           throw new IllegalArgumentException("no feature has words for " + note);
       case Note.StateChanged changed -> stateChanged(changed);
       case Note.ViewInstalled view -> viewInstalled(view);

@@ -5,6 +5,7 @@ import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
 import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
@@ -84,9 +85,8 @@ public final class BalanceSamples {
         List.of(),
         List.of(),
         PathStatus.NONE,
-        balance,
         ServiceProbeStatus.NONE,
         List.of(),
-        FeatureValues.NONE);
+        FeatureValues.NONE.with(new BalancedIps(balance)));
   }
 }

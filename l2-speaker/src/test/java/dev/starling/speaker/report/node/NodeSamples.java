@@ -99,7 +99,6 @@ public final class NodeSamples {
                   new PathStatus.Path("n3", "eth0", "ipv4", PathStatus.UNTESTED, "it is old")),
               List.of(),
               null),
-          Map.of(),
           ServiceProbeStatus.NONE,
           List.of(),
           FeatureValues.NONE);

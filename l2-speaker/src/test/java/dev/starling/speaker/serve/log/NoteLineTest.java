@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.report.node.BalanceSamples;
@@ -93,7 +94,7 @@ class NoteLineTest {
   @Test
   void fieldsAreThoseOfTheNote() {
     for (Note note : Samples.NOTES) {
-      if (note instanceof Note.Failover || note instanceof Note.SharesChanged) {
+      if (note instanceof Note.Failover || note instanceof SharesChanged) {
         continue;
       }
       List<String> components =
@@ -110,7 +111,7 @@ class NoteLineTest {
     var alone =
         BalanceSamples.of("web", Map.of("n1", 1), Map.of(), BalanceStatus.Alone.OWNER_UNABLE);
 
-    assertThat(SpeakerFeatures.lineOf(new Note.SharesChanged("10.0.0.80", 1, alone)).fields())
+    assertThat(SpeakerFeatures.lineOf(new SharesChanged("10.0.0.80", 1, alone)).fields())
         .isEqualTo(
             Map.of("ip", "10.0.0.80", "ips", 1, "shares", "n1 100%", "alone", "OWNER_UNABLE"));
   }

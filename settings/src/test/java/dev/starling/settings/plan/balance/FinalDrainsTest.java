@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.connections.balance.FinalDrains;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.HolderReport.Flag;
 import dev.starling.core.connections.requests.RingMemory;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -58,11 +59,7 @@ class FinalDrainsTest {
   void aRestartWithoutTheSettingDrainsAnIpThatSeveralNodesHeld() {
     List<Byte> report =
         new HolderReport(
-                true,
-                true,
-                true,
-                false,
-                false,
+                Set.of(Flag.FORWARDS, Flag.RESETS, Flag.READY),
                 List.of(),
                 Set.of(),
                 Set.of(HolderReport.key(IP)),

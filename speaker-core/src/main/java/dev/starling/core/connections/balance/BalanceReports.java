@@ -1,9 +1,9 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.Note;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.balance.buckets.Handshake;
+import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
@@ -46,7 +46,7 @@ final class BalanceReports {
             .toList();
     if (!changed.isEmpty()) {
       BalanceStatus first = Objects.requireNonNull(statuses.get(changed.getFirst()));
-      out.note(new Note.SharesChanged(changed.getFirst().text(), changed.size(), first));
+      out.note(new SharesChanged(changed.getFirst().text(), changed.size(), first));
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.starling.core.connections.balance;
 
 import dev.starling.core.Effect;
-import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.balance.buckets.BucketTable;
 import dev.starling.core.connections.balance.buckets.BucketTable.Target;
@@ -38,30 +37,22 @@ final class BalanceRequests {
    * Replaces the tables. The first ones wait until they are complete, or else a restart would move
    * the flows of all nodes that this speaker has not probed yet.
    *
-   * @param awaitsPeers whether a speaker is restarting or settling
-   * @param urgent whether there are no earlier tables, or a node has stopped taking flows since
+   * @param mayWait whether the previous speaker's tables, if they are still in force, are better
    */
-  void set(
-      BucketDivision next, int ringTtlMax, boolean awaitsPeers, boolean urgent, long nowNanos) {
+  void set(Map<BucketTable, Set<Target>> next, int ringTtlMax, boolean mayWait, long nowNanos) {
     if (!begun) {
       inheritNanos = Instants.earlier(inheritNanos, nowNanos + INHERIT_NANOS);
-      if (!urgent && (awaitsPeers || isIncomplete(next)) && inheritNanos - nowNanos > 0) {
+      if (mayWait && inheritNanos - nowNanos > 0) {
         return;
       }
     }
-    if (!begun || ttlMax != ringTtlMax || !tables.equals(next.tables)) {
-      tables = next.tables;
+    if (!begun || ttlMax != ringTtlMax || !tables.equals(next)) {
+      tables = next;
       ttlMax = ringTtlMax;
       renewNanos = nowNanos;
     }
     begun = true;
     inheritNanos = Instants.NEVER;
-  }
-
-  private static boolean isIncomplete(BucketDivision division) {
-    return division.causes.values().stream()
-        .flatMap(Set::stream)
-        .anyMatch(it -> it == LeftOut.NOT_OFFERED || it == LeftOut.PATH_UNTESTED);
   }
 
   /** Whether the kernel has been sent the last tables. */

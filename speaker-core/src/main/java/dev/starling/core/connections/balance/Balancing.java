@@ -2,10 +2,13 @@ package dev.starling.core.connections.balance;
 
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.connections.Connections;
+import dev.starling.core.connections.FlowDivider;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
 import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.balance.buckets.BucketTable;
 import dev.starling.core.connections.pathtest.PathPlan;
@@ -16,9 +19,9 @@ import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.ring.PeerHolders;
-import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.damping.Shares;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
@@ -32,7 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +43,9 @@ import org.jspecify.annotations.Nullable;
  * Adds {@code balance} to the ring: it makes this node a holder of the IPs that it can serve, and
  * has the kernel pass each new flow to one of the holders.
  */
-public final class Balancing {
+public final class Balancing implements FlowDivider {
   /** The tables wait for a later step, so that they delay no announcement. */
   private static final long AFTERWARDS_NANOS = 2_000_000L;
-
-  /** The first announcements of 1,000 IPs take this long. */
-  public static final long ANNOUNCING_NANOS = 120_000_000L;
-
-  private static final int MANY_IPS = 100;
 
   private final String node;
   private final MemberTable members;
@@ -68,7 +66,7 @@ public final class Balancing {
   private Set<ServiceIp> arriving = Set.of();
   private Event.@Nullable PlanChanged plan;
   private KernelReport.Support support = KernelReport.Support.NONE;
-  private BucketReport.ReturnRoutes routes = new BucketReport.ReturnRoutes(false, false);
+  private BucketReport.ReturnRoutes routes = BucketReport.ReturnRoutes.NONE;
   private @Nullable Map<ServiceIp, List<String>> links;
   private @Nullable ShareFitness fitness;
   private List<PathStatus.Path> tested = List.of();
@@ -88,16 +86,15 @@ public final class Balancing {
       String node,
       MemberTable members,
       OwnerTable table,
+      Connections connections,
       Admission admission,
-      PeerHolders peers,
-      PathTests tests,
       Graces graces) {
     this.node = node;
     this.members = members;
     this.table = table;
     this.admission = admission;
-    this.peers = peers;
-    this.tests = tests;
+    peers = connections.peers();
+    tests = connections.paths();
     this.graces = graces;
     offers = new PeerOffers(members, peers, graces);
     own = new OwnOffers(node, peers, admission.probes());
@@ -105,7 +102,7 @@ public final class Balancing {
     failing = new FailingPeers(node);
   }
 
-  /** Returns whether the report calls for a new {@link #choose}. */
+  @Override
   public boolean reported(KernelReport report, long nowNanos) {
     switch (report) {
       case KernelReport.Support next -> {
@@ -133,6 +130,7 @@ public final class Balancing {
     return true;
   }
 
+  @Override
   public void plan(Event.PlanChanged next, Collection<KeptIp> all) {
     plan = next;
     links = null;
@@ -140,11 +138,12 @@ public final class Balancing {
     byIp = ips.stream().collect(Collectors.toMap(KeptIp::ip, it -> it));
   }
 
-  /** Returns a value that is equal while the inputs from other parts are. */
+  @Override
   public Object inputs() {
     return ips.isEmpty() ? List.of() : List.of(graces.revision().getAsLong(), admission.state());
   }
 
+  @Override
   public Shares shares() {
     return new Shares(
         own.offered(),
@@ -152,26 +151,17 @@ public final class Balancing {
         () -> ips.stream().anyMatch(it -> node.equals(table.owners().get(it.ip()))));
   }
 
-  /**
-   * Follows an election, and returns the balanced IPs that this node serves.
-   *
-   * @param announced the IPs that this node owns or has a route for
-   * @param holds tests whether this node is in an IP's ring already
-   * @param held tests whether it was so under its previous speaker
-   */
-  public Set<ServiceIp> choose(
-      SortedMap<String, NodeFacts> facts,
-      Set<ServiceIp> announced,
-      Predicate<KeptIp> holds,
-      Predicate<KeptIp> held,
-      long nowNanos) {
+  @Override
+  public long choose(Position position, long nowNanos) {
+    SortedMap<String, NodeFacts> facts = position.facts();
+    Set<ServiceIp> announced = position.announced();
     NodeFacts self = facts.get(node);
     boolean first = !started && self != null && self.settled();
     started |= first;
     hasOwned |= !announced.isEmpty();
     settled = self != null && self.settled();
     if (ips.isEmpty() && fitness == null && !first) {
-      return Set.of();
+      return own.deadlineNanos();
     }
     arriving = Set.copyOf(announced);
     offers.read(facts);
@@ -183,31 +173,12 @@ public final class Balancing {
             .filter(it -> table.rankings().containsKey(it.ip()) || announced.contains(it.ip()))
             .toList(),
         now,
-        holds,
+        position.holds(),
         // A host that has booted needs its tables before it gets flows.
-        ip -> first && inherits && held.test(ip),
+        ip -> first && inherits && position.heldEarlier().test(ip),
         nowNanos);
     divideSoon(nowNanos);
-    return own.served();
-  }
-
-  /**
-   * Whether an election only adds IPs that need no new rule. With many balanced IPs, the rules then
-   * follow it only after the announcements.
-   *
-   * @param drained the IPs that need a rule
-   */
-  public boolean gainsOnlyServed(Assignment before, Assignment next, Set<ServiceIp> drained) {
-    Set<ServiceIp> owned = next.owned().keySet();
-    return own.served().size() >= MANY_IPS
-        && owned.size() > before.owned().size()
-        && owned.containsAll(before.owned().keySet())
-        && owned.stream()
-            .allMatch(
-                ip ->
-                    own.served().contains(ip)
-                        || !drained.contains(ip)
-                        || before.owned().containsKey(ip));
+    return own.deadlineNanos();
   }
 
   private void divideSoon(long nowNanos) {
@@ -225,7 +196,7 @@ public final class Balancing {
     return isJoining() && support.forwards() && ips.stream().anyMatch(offers::any);
   }
 
-  /** See {@link FirstTables}. */
+  @Override
   public boolean delaysCandidacy() {
     return firstTables.areAwaited();
   }
@@ -246,18 +217,13 @@ public final class Balancing {
     stepNanos = awaited && !firstTables.areAwaited() ? nowNanos : Instants.NEVER;
   }
 
-  /** Encodes the offer for the report that the same description carries. */
+  @Override
   public void describe(@Nullable HolderReport report) {
     Set<Integer> keys = own.offered().stream().map(HolderReport::key).collect(Collectors.toSet());
     field = report == null || ips.isEmpty() ? null : OfferField.of(routes, keys, report).encode();
   }
 
-  /**
-   * Brings the kernel's tables up to date.
-   *
-   * @param claiming whether a claim waits for the kernel, and so comes first
-   * @param lifetimeNanos how long the tables must outlast the speaker
-   */
+  @Override
   public void advance(boolean claiming, long lifetimeNanos, long nowNanos, StepEffects out) {
     if (fitness != null) {
       divideIfDue(fitness, claiming, nowNanos, out);
@@ -289,14 +255,14 @@ public final class Balancing {
     var able = new BucketDivision.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
     var division = new BucketDivision(able, known, paths, failing);
     for (KeptIp ip : ips) {
-      division.add(ip, linksOf(ip), table.owners().get(ip.ip()));
+      division.add(ip, lookUpLinks(ip), table.owners().get(ip.ip()));
     }
+    // The previous speaker's tables are the better ones only while all their nodes still serve.
+    boolean inheritedAreValid =
+        inherits && alone == null && offers.withdrawals() + own.withdrawals() == 0;
+    boolean mayWait = inheritedAreValid && (awaitsPeers(known.facts()) || division.isIncomplete());
     requests.set(
-        division,
-        Hop.ttlMax(members.knownNodes().size() > Hop.SIZE_MAX),
-        awaitsPeers(known.facts()),
-        !inherits || alone != null || offers.withdrawals() + own.withdrawals() > 0,
-        nowNanos);
+        division.tables, Hop.ttlMax(members.knownNodes().size() > Hop.SIZE_MAX), mayWait, nowNanos);
     untested = division.causes.values().stream().anyMatch(it -> it.contains(LeftOut.PATH_UNTESTED));
     if (!started) {
       divideNanos = Instants.NEVER;
@@ -338,7 +304,7 @@ public final class Balancing {
         || facts.values().stream().anyMatch(it -> !it.settled());
   }
 
-  private List<String> linksOf(KeptIp ip) {
+  private List<String> lookUpLinks(KeptIp ip) {
     Map<ServiceIp, List<String>> known = links;
     if (known == null) {
       Map<ServiceIp, List<String>> found = new HashMap<>();
@@ -350,32 +316,32 @@ public final class Balancing {
     return known.getOrDefault(ip.ip(), List.of());
   }
 
+  @Override
   public Set<ServiceIp> served() {
     return own.served();
   }
 
-  /** Whether another node takes new flows. */
+  @Override
   public boolean isOfferedByPeer(KeptIp ip) {
     return offers.any(ip);
   }
 
-  public @Nullable List<Byte> field() {
-    return field;
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    sink.accept(OfferField.TYPE, field);
   }
 
-  public Map<ServiceIp, BalanceStatus> statuses() {
-    return statuses;
+  @Override
+  public FeatureValues addStatus(FeatureValues status) {
+    return statuses.isEmpty() ? status : status.with(new BalancedIps(statuses));
   }
 
+  @Override
   public List<Problem> problems() {
     return reports.problems();
   }
 
-  /** Returns when {@link #choose} must run again. */
-  public long chooseNanos() {
-    return own.deadlineNanos();
-  }
-
+  @Override
   public long deadlineNanos() {
     long first = Instants.earlier(stepNanos, firstTables.deadlineNanos());
     return Instants.earlier(first, Instants.earlier(divideNanos, requests.deadlineNanos()));

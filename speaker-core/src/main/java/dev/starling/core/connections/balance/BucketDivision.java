@@ -87,12 +87,12 @@ final class BucketDivision {
    */
   void add(KeptIp ip, List<String> links, @Nullable String owner) {
     SortedMap<String, LeftOut> unfit = new TreeMap<>();
-    List<String> offering = offering(ip, unfit);
+    List<String> offering = admit(ip, unfit);
     Servers shown = new Servers(new TreeMap<>(), new TreeMap<>());
     offering.forEach(name -> shown.leftOut.put(name, LeftOut.NO_SEGMENT));
     Servers best = null;
     for (String link : links) {
-      Servers servers = serversOn(link, ip, offering);
+      Servers servers = admitOn(link, ip, offering);
       if (own.alone == null) {
         Balance.of(ip).groups().forEach(group -> addTable(ip, group, link, servers));
       }
@@ -100,11 +100,18 @@ final class BucketDivision {
     }
     best = best == null ? shown : best;
     unfit.putAll(best.leftOut);
-    statuses.put(ip.ip(), status(ip, best.addresses.keySet(), unfit, owner));
+    addStatus(ip, best.addresses.keySet(), unfit, owner);
+  }
+
+  /** Whether a node is left out only because its offer or the test of its path is still missing. */
+  boolean isIncomplete() {
+    return causes.values().stream()
+        .flatMap(Set::stream)
+        .anyMatch(it -> it == LeftOut.NOT_OFFERED || it == LeftOut.PATH_UNTESTED);
   }
 
   /** Returns the nodes that offer to take flows, and adds the others to {@code leftOut}. */
-  private List<String> offering(KeptIp ip, Map<String, LeftOut> leftOut) {
+  private List<String> admit(KeptIp ip, Map<String, LeftOut> leftOut) {
     List<String> offering = new ArrayList<>();
     Set<String> subset = fitness.subset(ip, Balance.of(ip));
     for (String name : nodes) {
@@ -124,14 +131,13 @@ final class BucketDivision {
     return offering;
   }
 
-  private Servers serversOn(String link, KeptIp ip, List<String> offering) {
+  private Servers admitOn(String link, KeptIp ip, List<String> offering) {
     var servers = new Servers(new TreeMap<>(), new TreeMap<>());
     boolean ipv6 = ip.ip().isIpv6();
     // Where no node has such a route, the clients are on the segment.
     boolean routed = offering.stream().anyMatch(name -> hasReturnRoute(name, ipv6));
     for (String name : offering) {
-      var path =
-          name.equals(node) ? new ProvenPaths.Verdict(null, null) : paths.of(name, link, ipv6);
+      var path = name.equals(node) ? ProvenPaths.Verdict.LOCAL : paths.review(name, link, ipv6);
       LeftOut obstacle = path.obstacle();
       Handshake failure = failing.failureOf(name, ip.ip());
       if (obstacle != null) {
@@ -186,7 +192,7 @@ final class BucketDivision {
             Comparator.comparing((Server it) -> it.node().compareTo(node) < 0)
                 .thenComparing(Server::node))
         .map(Server::address)
-        .map(next -> new BucketTable.Search(next, ring.size(), false))
+        .map(next -> new BucketTable.Search(next, ring.size(), /* open= */ false))
         .orElse(null);
   }
 
@@ -195,11 +201,11 @@ final class BucketDivision {
         .filter(name -> all.leftOut.get(name) == LeftOut.PATH_UNTESTED && group.weightOf(name) > 0)
         // The owner risks no flow on such a path: it may be serving alone.
         .filter(_ -> !node.equals(fitness.table().owners().get(ip.ip())))
-        .map(name -> new Server(name, 1, paths.of(name, link, ip.ip().isIpv6()).address()))
+        .map(name -> new Server(name, 1, paths.review(name, link, ip.ip().isIpv6()).address()))
         .toList();
   }
 
-  private BalanceStatus status(
+  private void addStatus(
       KeptIp ip, Set<String> servers, SortedMap<String, LeftOut> leftOut, @Nullable String owner) {
     Alone alone = own.alone;
     if (alone == null && owner != null && !owner.equals(node) && !divides(owner)) {
@@ -229,7 +235,7 @@ final class BucketDivision {
     while (leftOut.size() > Balance.NODES_MAX) {
       leftOut.pollLastEntry();
     }
-    return new BalanceStatus(groups, leftOut, alone);
+    statuses.put(ip.ip(), new BalanceStatus(groups, leftOut, alone));
   }
 
   private boolean divides(String peer) {

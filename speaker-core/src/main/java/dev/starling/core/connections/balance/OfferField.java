@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param routes the families in which the member can answer clients behind a router
  */
-record OfferField(BucketReport.ReturnRoutes routes, List<Byte> bits) {
+public record OfferField(BucketReport.ReturnRoutes routes, List<Byte> bits) {
+  /** The type of this field in a description. */
+  public static final int TYPE = 17;
+
   private static final int IPV4 = 1;
   private static final int IPV6 = 2;
 

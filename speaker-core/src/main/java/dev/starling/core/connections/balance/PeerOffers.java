@@ -6,7 +6,6 @@ import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.ring.PeerHolders;
-import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.election.NodeFacts;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +22,7 @@ final class PeerOffers {
   private record Offer(HolderReport report, OfferField field, Set<Integer> keys) {}
 
   private final PeerField<OfferField> fields =
-      new PeerField<>(FieldCodec.OFFERS, OfferField::decode, null);
+      new PeerField<>(OfferField.TYPE, OfferField::decode, null);
   private final Map<String, Offer> byPeer = new HashMap<>();
   private final MemberTable members;
   private final PeerHolders peers;

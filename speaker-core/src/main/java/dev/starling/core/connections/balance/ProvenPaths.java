@@ -21,7 +21,10 @@ final class ProvenPaths {
   private record Path(String peer, String link, boolean ipv6) {}
 
   /** A peer's address on a link, and what keeps flows from it. */
-  record Verdict(@Nullable ServiceIp address, @Nullable LeftOut obstacle) {}
+  record Verdict(@Nullable ServiceIp address, @Nullable LeftOut obstacle) {
+    /** This node's own flows need no path. */
+    static final Verdict LOCAL = new Verdict(/* address= */ null, /* obstacle= */ null);
+  }
 
   private final PathTests tests;
   private final PeerOffers offers;
@@ -62,12 +65,12 @@ final class ProvenPaths {
     proven.keySet().removeIf(it -> !speakers.containsKey(it.peer) || !cards.containsKey(it.link));
   }
 
-  /** The peer must have an offer. */
-  Verdict of(String peer, String link, boolean ipv6) {
-    return verdicts.computeIfAbsent(new Path(peer, link, ipv6), this::judge);
+  /** Records the latest result of a path, and returns the verdict. The peer must have an offer. */
+  Verdict review(String peer, String link, boolean ipv6) {
+    return verdicts.computeIfAbsent(new Path(peer, link, ipv6), this::recordResult);
   }
 
-  private Verdict judge(Path path) {
+  private Verdict recordResult(Path path) {
     ServiceIp address =
         offers.reportOf(path.peer).addressOn(cards.getOrDefault(path.link, List.of()), path.ipv6);
     if (address == null) {

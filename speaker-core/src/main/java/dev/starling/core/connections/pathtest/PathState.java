@@ -21,8 +21,8 @@ final class PathState {
   /** Null if the path cannot be probed. */
   @Nullable PathProbe probe;
 
-  /** Why it cannot. */
-  String obstacle = "";
+  /** Why it cannot; null if it can. */
+  @Nullable String obstacle;
 
   /** Null before the first result. */
   @Nullable Reach result;
@@ -37,21 +37,32 @@ final class PathState {
   private int excused;
 
   /** Follows the peer. A result does not outlast the peer's speaker or the two gateways. */
-  void set(@Nullable PathProbe next, String why, long nowNanos) {
+  void setProbe(PathProbe next, long nowNanos) {
     PathProbe before = probe;
-    if (next == null
-        || before == null
+    if (before == null
         || next.token() != before.token()
         || !next.peer().equals(before.peer())
         || !next.own().equals(before.own())) {
-      result = null;
-      misses = 0;
-      excused = 0;
-      dueNanos = next == null ? Instants.NEVER : nowNanos;
+      forgetResult();
+      dueNanos = nowNanos;
     }
     probe = next;
+    obstacle = null;
+  }
+
+  /** Stops probing a path that cannot be tested. */
+  void setObstacle(String why) {
+    forgetResult();
+    dueNanos = Instants.NEVER;
+    probe = null;
     obstacle = why;
-    awaited &= next != null;
+    awaited = false;
+  }
+
+  private void forgetResult() {
+    result = null;
+    misses = 0;
+    excused = 0;
   }
 
   void demand(long nowNanos) {

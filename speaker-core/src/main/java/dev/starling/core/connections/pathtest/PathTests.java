@@ -27,12 +27,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tests whether a move to each peer would keep connections: at the start, when a tool asks before a
  * move, while connections use the paths, and seldom in between. The results change no election and
- * no ring; only {@code ProvenPaths} acts on them.
+ * no ring; only a flow divider acts on them.
  */
 public final class PathTests {
   /** A change is looked at this much later, so that a failover does not wait for it. */
@@ -47,11 +48,13 @@ public final class PathTests {
   private static final long CHECK_GAP_NANOS = 1_000_000_000L;
   private static final int ROUND_PROBES_MAX = 256;
 
+  /** The link that the status shows for a host without any. */
+  private static final String NO_LINK = "";
+
   private record Key(String peer, String link, String family) {}
 
   private record Round(Map<Key, PathProbe> probes, boolean afterCheck, long untilNanos) {}
 
-  public final UnablePeers unable;
   private final String node;
   private final MemberTable members;
   private final PeerField<PathField> peerFields =
@@ -80,15 +83,14 @@ public final class PathTests {
   private long probeNanos = Instants.NEVER;
   private long checkNanos = Instants.NEVER;
   private boolean asked;
-  private boolean drains;
-  private boolean balances;
+  private boolean inUse;
+  private boolean anyActiveActive;
   private boolean uncounted;
   private boolean changed;
 
   public PathTests(String node, MemberTable members) {
     this.node = node;
     this.members = members;
-    unable = new UnablePeers(members);
   }
 
   public void subscribe(Subscriptions on) {
@@ -128,7 +130,7 @@ public final class PathTests {
     Set<ServiceIp> drained = new HashSet<>(next.connections().keySet());
     drained.removeIf(ip -> !Objects.requireNonNull(next.connections().get(ip)).drains());
     plan = next;
-    balances = next.connections().values().stream().anyMatch(ConnectionRule::isActiveActive);
+    anyActiveActive = next.connections().values().stream().anyMatch(ConnectionRule::isActiveActive);
     ways = null;
     if (drained.isEmpty()) {
       own = null;
@@ -204,9 +206,9 @@ public final class PathTests {
     if (round != null && Instants.hasCome(round.untilNanos, nowNanos)) {
       finishRound(new KernelReport.PathsTested(rounds, Map.of(), null), nowNanos);
     }
-    boolean drained = drains;
-    drains = balances || !report.draining().isEmpty();
-    if (drains && (changed || !drained)) {
+    boolean wasInUse = inUse;
+    inUse = anyActiveActive || !report.draining().isEmpty();
+    if (inUse && (changed || !wasInUse)) {
       paths.values().forEach(it -> it.hurry(nowNanos));
       changed = true;
     }
@@ -264,39 +266,42 @@ public final class PathTests {
     for (var way : known.ways.entrySet()) {
       List<String> links = way.getKey().links();
       String family = familyOf(way.getKey().ipv6());
-      String why = obstacle;
+
       boolean probed = false;
-      if (obstacle.isEmpty() && peer.field != null && peer.report != null) {
+      if (obstacle == null && peer.field != null && peer.report != null) {
         PathField theirs = peer.field;
         ServiceIp ip =
             way.getValue().stream().filter(it -> !theirs.lacks(it)).findFirst().orElse(null);
         if (ip == null) {
           continue;
         }
-        why = "the nodes share no subnet on this link";
+
         for (String link : links) {
           PathProbe probe = known.probe(peer.name, link, ip, theirs.token(), report, peer.report);
           if (probe != null) {
             probed = true;
-            put(new Key(peer.name, link, family), probe, "", wanted, nowNanos);
+            want(new Key(peer.name, link, family), wanted, it -> it.setProbe(probe, nowNanos));
           }
         }
       }
       if (!probed) {
-        for (String link : links.isEmpty() ? List.of("") : links) {
-          put(new Key(peer.name, link, family), null, why, wanted, nowNanos);
+        String why = Objects.requireNonNullElse(obstacle, "the nodes share no subnet on this link");
+        for (String link : links.isEmpty() ? List.of(NO_LINK) : links) {
+          want(new Key(peer.name, link, family), wanted, it -> it.setObstacle(why));
         }
       }
     }
   }
 
-  private void put(Key key, @Nullable PathProbe probe, String why, Set<Key> wanted, long nowNanos) {
+  /** Keeps a path. If the ways of several IPs share it, the first one sets it up. */
+  private void want(Key key, Set<Key> wanted, Consumer<PathState> setUp) {
     if (wanted.add(key)) {
-      paths.computeIfAbsent(key, _ -> new PathState()).set(probe, why, nowNanos);
+      setUp.accept(paths.computeIfAbsent(key, _ -> new PathState()));
     }
   }
 
-  private String obstacle(Peer peer) {
+  /** Returns why the paths to a peer cannot be probed, or null if they can. */
+  private @Nullable String obstacle(Peer peer) {
     if (!support.forwards()) {
       return "this host does not forward packets";
     } else if (token == 0) {
@@ -308,7 +313,7 @@ public final class PathTests {
     } else if (!peer.report.forwards()) {
       return peer.report.ready() ? "the peer does not forward packets" : "the peer is starting";
     }
-    return peer.field.token() == 0 ? "the peer does not have its rules yet" : "";
+    return peer.field.token() == 0 ? "the peer does not have its rules yet" : null;
   }
 
   private void beginRound(Set<ServiceIp> undrained, long nowNanos, StepEffects out) {
@@ -368,7 +373,7 @@ public final class PathTests {
             result = PathStatus.FAILED;
             problems.add(PathProblems.of(reach, key.peer, key.link));
           }
-          String reason = path.probe == null ? path.obstacle : PathProblems.reason(reach);
+          String reason = path.obstacle != null ? path.obstacle : PathProblems.reason(reach);
           results.add(new PathStatus.Path(key.peer, key.link, key.family, result, reason));
         });
     problems.addAll(lacks);

@@ -6,6 +6,7 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,16 +23,14 @@ public final class UnablePeers {
   private final MemberTable members;
   private final Map<Problem, Long> fromNanos = new HashMap<>();
 
-  UnablePeers(MemberTable members) {
+  private List<Problem> problems = List.of();
+
+  public UnablePeers(MemberTable members) {
     this.members = members;
   }
 
-  /** Adds the problems that have lasted to {@code out}, and returns when the next one will have. */
-  public long report(
-      Predicate<String> judged,
-      Map<String, HolderReport> reports,
-      long nowNanos,
-      List<Problem> out) {
+  /** Finds the problems that have lasted, and returns when the next one will have. */
+  public long review(Predicate<String> judged, Map<String, HolderReport> reports, long nowNanos) {
     Set<Problem> found = new LinkedHashSet<>();
     for (MemberId member : members.others()) {
       String peer = members.nameOf(member);
@@ -44,16 +43,21 @@ public final class UnablePeers {
       }
     }
     fromNanos.keySet().retainAll(found);
+    problems = new ArrayList<>();
     long nextNanos = Instants.NEVER;
     for (Problem problem : found) {
       long from = fromNanos.computeIfAbsent(problem, _ -> nowNanos + LASTING_NANOS);
       if (Instants.hasCome(from, nowNanos)) {
-        out.add(problem);
+        problems.add(problem);
       } else {
         nextNanos = Instants.earlier(nextNanos, from);
       }
     }
     return nextNanos;
+  }
+
+  public List<Problem> problems() {
+    return problems;
   }
 
   private @Nullable Problem problemOf(MemberId member, @Nullable HolderReport report) {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,18 +29,14 @@ import org.jspecify.annotations.Nullable;
  * the sender and of each absent node. They are a mode (1), and with {@link #LISTED} one byte for
  * each key in ascending order.
  *
- * @param ready whether the speaker has taken over what its predecessor on that host held
- * @param leaving whether the speaker is about to end
- * @param stopping whether that is a stop, which prolongs its addresses
+ * @param cards the host's own addresses on each link where clients' packets may arrive
+ * @param draining the IPs that it has lost, and whose connections it still serves
+ * @param serving the other IPs in whose rings it belongs
  * @param absent the absent holders, for members that have joined since
  * @param ranks the {@code Ranks} above 0 by key; null if the extension did not fit
  */
 public record HolderReport(
-    boolean forwards,
-    boolean resets,
-    boolean ready,
-    boolean leaving,
-    boolean stopping,
+    Set<Flag> flags,
     List<List<LinkAddress>> cards,
     Set<Integer> draining,
     Set<Integer> serving,
@@ -57,6 +54,26 @@ public record HolderReport(
   public static final int HEAD_BYTES =
       (1 + ABSENT_MAX) * (7 + CARDS_MAX * (1 + 18 * ADDRESSES_MAX)) + 260 * ABSENT_MAX;
 
+  /** What the host can do, and where its speaker is in its life. */
+  public enum Flag {
+    /** Its kernel can pass packets on, and some IP has a drain. */
+    FORWARDS(1),
+    /** It can keep a copy of a peer's connections, and wake their clients. */
+    RESETS(2),
+    /** The speaker has taken over what its predecessor on that host held. */
+    READY(4),
+    /** The speaker is about to end, for a restart or a stop. */
+    LEAVING(8),
+    /** That end is a stop, before which the speaker prolongs its addresses. */
+    STOPPING(16);
+
+    private final int bit;
+
+    Flag(int bit) {
+      this.bit = bit;
+    }
+  }
+
   /** The last report of a node whose speaker left {@code ageMillis} before the present view. */
   public record Absence(String node, int ageMillis, HolderReport last) {}
 
@@ -70,6 +87,26 @@ public record HolderReport(
     return key;
   }
 
+  public boolean forwards() {
+    return flags.contains(Flag.FORWARDS);
+  }
+
+  public boolean resets() {
+    return flags.contains(Flag.RESETS);
+  }
+
+  public boolean ready() {
+    return flags.contains(Flag.READY);
+  }
+
+  public boolean leaving() {
+    return flags.contains(Flag.LEAVING);
+  }
+
+  public boolean stopping() {
+    return flags.contains(Flag.STOPPING);
+  }
+
   public boolean holds(int key) {
     return serving.contains(key) || draining.contains(key);
   }
@@ -79,8 +116,7 @@ public record HolderReport(
   }
 
   private HolderReport with(List<Absence> others, @Nullable Map<Integer, Integer> ranked) {
-    return new HolderReport(
-        forwards, resets, ready, leaving, stopping, cards, draining, serving, others, ranked);
+    return new HolderReport(flags, cards, draining, serving, others, ranked);
   }
 
   /** Returns the holder with all its keys, and without the absent nodes. */
@@ -96,7 +132,7 @@ public record HolderReport(
   public List<Byte> encode(int keysMax) {
     ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + 4 * keysMax);
     int left = write(out, keysMax);
-    for (Absence each : counted(out, absent, ABSENT_MAX)) {
+    for (Absence each : putCount(out, absent, ABSENT_MAX)) {
       left = write(out, each, left);
     }
     int end = out.position();
@@ -113,7 +149,7 @@ public record HolderReport(
   }
 
   private void writeExtension(ByteBuffer out) {
-    for (Absence each : counted(out, absent.stream().skip(ABSENT_MAX).toList(), FURTHER_MAX)) {
+    for (Absence each : putCount(out, absent.stream().skip(ABSENT_MAX).toList(), FURTHER_MAX)) {
       write(out, each, Integer.MAX_VALUE);
     }
     writeRanks(out);
@@ -139,10 +175,9 @@ public record HolderReport(
 
   /** Returns how many more keys may follow. */
   private int write(ByteBuffer out, int keysMax) {
-    int phase = (ready ? 4 : 0) | (leaving ? 8 : 0) | (stopping ? 16 : 0);
-    out.put((byte) ((forwards ? 1 : 0) | (resets ? 2 : 0) | phase));
-    for (List<LinkAddress> card : counted(out, cards, CARDS_MAX)) {
-      for (LinkAddress address : counted(out, card, ADDRESSES_MAX)) {
+    out.put((byte) flags.stream().mapToInt(flag -> flag.bit).sum());
+    for (List<LinkAddress> card : putCount(out, cards, CARDS_MAX)) {
+      for (LinkAddress address : putCount(out, card, ADDRESSES_MAX)) {
         FieldCodec.putIp(out, address.ip());
         out.put((byte) address.subnet().length());
       }
@@ -151,7 +186,8 @@ public record HolderReport(
     return left - putKeys(out, serving, left);
   }
 
-  private static <T> List<T> counted(ByteBuffer out, Collection<T> all, int max) {
+  /** Writes how many of the entries follow, and returns those. */
+  private static <T> List<T> putCount(ByteBuffer out, Collection<T> all, int max) {
     out.put((byte) Math.min(all.size(), max));
     return all.stream().limit(max).toList();
   }
@@ -165,7 +201,8 @@ public record HolderReport(
 
   /** Returns null for a malformed field. */
   public static @Nullable HolderReport decode(List<Byte> field) {
-    return FieldCodec.read(field, in -> read(in, true).readExtension(in));
+    return FieldCodec.read(
+        field, in -> readHolder(in).with(readAbsences(in, ABSENT_MAX), null).readExtension(in));
   }
 
   private HolderReport readExtension(ByteBuffer in) {
@@ -181,7 +218,7 @@ public record HolderReport(
   }
 
   private @Nullable Map<Integer, Integer> readRanks(ByteBuffer in) {
-    int mode = count(in, LISTED);
+    int mode = readCount(in, LISTED);
     Map<Integer, Integer> found = new HashMap<>();
     if (mode == LISTED) {
       sortedKeys().forEach(key -> found.put(key, Byte.toUnsignedInt(in.get())));
@@ -192,38 +229,30 @@ public record HolderReport(
 
   private static List<Absence> readAbsences(ByteBuffer in, int max) {
     List<Absence> absent = new ArrayList<>();
-    for (int left = count(in, max); left > 0; left--) {
+    for (int left = readCount(in, max); left > 0; left--) {
       String node = new String(FieldCodec.getBytes(in), StandardCharsets.ISO_8859_1);
-      absent.add(new Absence(node, Math.max(0, in.getInt()), read(in, false)));
+      absent.add(new Absence(node, Math.max(0, in.getInt()), readHolder(in)));
     }
     return absent;
   }
 
-  private static HolderReport read(ByteBuffer in, boolean sender) {
-    int flags = in.get();
+  private static HolderReport readHolder(ByteBuffer in) {
+    int bits = in.get();
+    Set<Flag> flags = EnumSet.allOf(Flag.class);
+    flags.removeIf(flag -> (bits & flag.bit) == 0);
     List<List<LinkAddress>> cards = new ArrayList<>();
-    for (int left = count(in, CARDS_MAX); left > 0; left--) {
+    for (int left = readCount(in, CARDS_MAX); left > 0; left--) {
       cards.add(
           Stream.generate(() -> new LinkAddress(FieldCodec.getIp(in), Byte.toUnsignedInt(in.get())))
-              .limit(count(in, ADDRESSES_MAX))
+              .limit(readCount(in, ADDRESSES_MAX))
               .toList());
     }
-    Set<Integer> draining = keys(in);
-    Set<Integer> serving = keys(in);
-    return new HolderReport(
-        (flags & 1) != 0,
-        (flags & 2) != 0,
-        (flags & 4) != 0,
-        (flags & 8) != 0,
-        (flags & 16) != 0,
-        cards,
-        draining,
-        serving,
-        sender ? readAbsences(in, ABSENT_MAX) : List.of(),
-        null);
+    Set<Integer> draining = readKeys(in);
+    Set<Integer> serving = readKeys(in);
+    return new HolderReport(flags, cards, draining, serving, List.of(), null);
   }
 
-  private static int count(ByteBuffer in, int max) {
+  private static int readCount(ByteBuffer in, int max) {
     int count = Byte.toUnsignedInt(in.get());
     if (count > max) {
       throw new IllegalArgumentException(count + " entries exceed " + max);
@@ -231,7 +260,7 @@ public record HolderReport(
     return count;
   }
 
-  private static Set<Integer> keys(ByteBuffer in) {
+  private static Set<Integer> readKeys(ByteBuffer in) {
     return Stream.generate(in::getInt)
         .limit(Short.toUnsignedInt(in.getShort()))
         .collect(Collectors.toSet());

@@ -37,6 +37,17 @@ public record Hop(
   /** A larger ring would need the TTLs with which distant clients arrive. */
   public static final int WIDE_SIZE_MAX = 23;
 
+  /** Returns the rule of a host that has no other holder in its ring. */
+  public static Hop withoutRing(
+      String link, @Nullable ServiceIp tail, @Nullable ServiceIp onward, boolean drops) {
+    return new Hop(link, /* size= */ 0, /* next= */ null, tail, onward, /* wide= */ false, drops);
+  }
+
+  /** Returns the rule that passes nothing on, and drops each packet of an unknown connection. */
+  public static Hop droppingAll(String link) {
+    return withoutRing(link, /* tail= */ null, /* onward= */ null, /* drops= */ true);
+  }
+
   /** Returns the highest TTL of a packet in a ring. */
   public static int ttlMax(boolean wide) {
     return TTL_BASE + (wide ? WIDE_SIZE_MAX : SIZE_MAX);

@@ -71,7 +71,7 @@ final class ListStream {
       return null;
     }
     if (inFlight == null) {
-      List<ListMessage.Section> sections = changes();
+      List<ListMessage.Section> sections = takeChanges();
       if (complete && sections.isEmpty()) {
         return null;
       }
@@ -84,7 +84,7 @@ final class ListStream {
     return inFlight;
   }
 
-  private List<ListMessage.Section> changes() {
+  private List<ListMessage.Section> takeChanges() {
     List<ListMessage.Section> sections = new ArrayList<>();
     int room = ListMessage.BYTES_MAX - ListMessage.HEADER_BYTES;
     while (!cursors.isEmpty()) {

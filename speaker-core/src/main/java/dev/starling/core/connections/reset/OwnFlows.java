@@ -100,7 +100,8 @@ final class OwnFlows {
       each.table.removeMarked(mark -> (mark & (OPEN | UNSENT)) == 0);
       entries += each.table.size();
     }
-    boolean complete = ips.isEmpty() || kernel.list(ips.keySet(), false, this::see);
+    boolean complete =
+        ips.isEmpty() || kernel.list(ips.keySet(), /* handshakes= */ false, this::see);
     for (OfIp each : ips.values()) {
       for (int i = 0; i < each.table.size(); i++) {
         int mark = each.table.mark(i);

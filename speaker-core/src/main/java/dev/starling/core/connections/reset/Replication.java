@@ -218,7 +218,7 @@ public final class Replication {
 
   /** Lists this node's connections to {@code ips}, whose clients are only to be tickled. */
   public Waking abandon(Set<ServiceIp> ips, long nowNanos) {
-    return tickleOnly(each -> kernel.list(ips, false, each), nowNanos);
+    return tickleOnly(each -> kernel.list(ips, /* handshakes= */ false, each), nowNanos);
   }
 
   /** Returns a waking that sends no RST, for the flows that {@code listing} passes on. */

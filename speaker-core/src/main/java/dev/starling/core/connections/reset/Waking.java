@@ -90,7 +90,7 @@ public final class Waking {
     for (FlowTable table : tables.values()) {
       for (int i = 0; i < table.size(); i++) {
         table.setMark(i, 0);
-        if (captured.isEmpty()) {
+        if (isBlind()) {
           byte[] flow = table.flow(i);
           flowsOfClient[bucket(flow)]++;
           lastRound = Math.max(lastRound, blindRounds(flow));
@@ -120,7 +120,8 @@ public final class Waking {
         return false;
       }
       round++;
-      knowsOwnFlows = !resettable.isEmpty() && kernel.list(resettable, true, this::spare);
+      knowsOwnFlows =
+          !resettable.isEmpty() && kernel.list(resettable, /* handshakes= */ true, this::spare);
       remaining.addAll(tables.entrySet());
     }
     for (int sent = 0; sent < max && !remaining.isEmpty(); ) {
@@ -143,10 +144,15 @@ public final class Waking {
 
   /* A flow that has answered is tickled once more, because its RST may have been lost. */
   private boolean isDue(FlowTable table, int mark) {
-    if (captured.isEmpty()) {
+    if (isBlind()) {
       return round <= blindRounds(table.flow(index));
     }
     return (mark & SPARED) == 0 && ((mark & ROUND) == 0 || (mark & ROUND) == round - 1);
+  }
+
+  /** Whether the clients' replies go to another host, so that this one never sees them. */
+  private boolean isBlind() {
+    return captured.isEmpty();
   }
 
   /** Returns how many rounds a client with the lowest limit needs, where no reply is seen. */

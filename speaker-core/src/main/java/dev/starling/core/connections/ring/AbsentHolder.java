@@ -76,7 +76,7 @@ public final class AbsentHolder {
   private @Nullable MemberId speaker;
 
   /** This node's own report when the other left, for as long as that one stays in the ring. */
-  @Nullable HolderReport beside;
+  private @Nullable HolderReport ownReportAtExit;
 
   /** Since when every member has known that it is gone. */
   long knownNanos;
@@ -107,7 +107,7 @@ public final class AbsentHolder {
   /** Records a departure that this speaker has seen, while its own report was {@code own}. */
   void seenToLeave(@Nullable MemberId member, @Nullable HolderReport own, long addressNanos) {
     speaker = member;
-    beside = own;
+    ownReportAtExit = own;
     knownNanos = sinceNanos;
     // A stall has used up much of the rule's lifetime.
     knownLimitNanos =
@@ -131,7 +131,7 @@ public final class AbsentHolder {
 
   void followMerge(Collection<MemberId> speakers, boolean reported) {
     boolean back = speakers.contains(speaker);
-    rejoining = back && (isMerged() ? rejoining : beside == null);
+    rejoining = back && (isMerged() ? rejoining : ownReportAtExit == null);
     merge = !back ? Merge.NONE : reported ? Merge.REPORTED : Merge.AWAITS_REPORT;
   }
 
@@ -153,11 +153,15 @@ public final class AbsentHolder {
   }
 
   /** Returns whether to forget it. The rule of a stalled member reaches it only as a tail. */
-  boolean expires(boolean anyStalled, long nowNanos) {
+  void awaitStalledMembers(boolean anyStalled, long nowNanos) {
     if (missed && Instants.hasCome(forgetNanos, nowNanos)) {
       missed = anyStalled;
       forgetNanos = Instants.earlier(nowNanos + Delays.RETURNED_NANOS, missedLimitNanos);
     }
+  }
+
+  /** Whether the time has come to forget it. */
+  boolean isOver(long nowNanos) {
     return Instants.hasCome(forgetNanos, nowNanos);
   }
 
@@ -212,8 +216,9 @@ public final class AbsentHolder {
   }
 
   /** A host that may have lost its rules passes nothing on, so it goes to the end of the chain. */
-  int rank(int key) {
-    return report.rank(key) - (wasDead() ? Ranks.RANK_MAX + 1 : 0);
+  Ranks.Place place(int key) {
+    return new Ranks.Place(
+        node, report.rank(key), wasDead() ? Ranks.Presence.WAS_DEAD : Ranks.Presence.AWAY);
   }
 
   boolean supersedes(AbsentHolder known, int key) {
@@ -228,16 +233,21 @@ public final class AbsentHolder {
 
   /** A member that has missed the notice of a stop takes it for a crash. */
   boolean mayBeInARing(long nowNanos) {
-    return beside != null || nowNanos - sinceNanos < 2 * Delays.SKEW_NANOS;
+    return awaitsRingExit() || nowNanos - sinceNanos < 2 * Delays.SKEW_NANOS;
+  }
+
+  /** Whether this speaker has seen it leave, and has not taken it out of the rings yet. */
+  boolean awaitsRingExit() {
+    return ownReportAtExit != null;
   }
 
   boolean isInRing(int key) {
-    return awaitsReport() || (beside != null && beside.holds(key));
+    return awaitsReport() || (ownReportAtExit != null && ownReportAtExit.holds(key));
   }
 
   /** Takes it out of the ring in due time, and returns that time until then. */
-  long age(long skewEndNanos, long nowNanos) {
-    beside = Instants.hasCome(skewEndNanos, nowNanos) ? null : beside;
-    return beside != null ? skewEndNanos : Instants.NEVER;
+  long leaveRingAt(long skewEndNanos, long nowNanos) {
+    ownReportAtExit = Instants.hasCome(skewEndNanos, nowNanos) ? null : ownReportAtExit;
+    return awaitsRingExit() ? skewEndNanos : Instants.NEVER;
   }
 }

@@ -43,7 +43,7 @@ public final class Forwarding {
   private boolean urgent;
   private boolean claiming;
   private boolean idleAtStop;
-  private boolean balances;
+  private boolean anyActiveActive;
   private long drainNanos;
 
   public Forwarding(StepContext step) {
@@ -68,7 +68,7 @@ public final class Forwarding {
 
   /** Sets the IPs whose connections a host without a speaker may keep. */
   public void outlast(Collection<KeptIp> ips) {
-    balances = ips.stream().anyMatch(KeptIp::isActiveActive);
+    anyActiveActive = ips.stream().anyMatch(KeptIp::isActiveActive);
     drainNanos = ips.stream().mapToLong(KeptIp::afterStopNanos).max().orElse(0);
   }
 
@@ -76,7 +76,7 @@ public final class Forwarding {
    * Returns how long the rules of a balanced IP last without renewal. A host that still gets its
    * packets would otherwise reset the connections of all other nodes.
    */
-  public long balancedNanos() {
+  public long activeActiveNanos() {
     return Math.max(drainNanos, lifetimeNanos() + NEIGHBOUR_NANOS);
   }
 
@@ -168,7 +168,7 @@ public final class Forwarding {
 
   /** Returns a request for these rules, which then last for {@code nanos} or more. */
   private Effect request(@Nullable Map<Hop, Set<ServiceIp>> hops, long nanos) {
-    long least = balances ? balancedNanos() : lifetimeNanos();
+    long least = anyActiveActive ? activeActiveNanos() : lifetimeNanos();
     int seconds = (int) Math.ceilDiv(Math.max(nanos, least), SECOND_NANOS);
     return new Effect.AskKernel(
         new KernelRequest.Forward(

@@ -11,7 +11,7 @@ import java.util.Set;
  * the peers are back.
  */
 public final class InheritedRing {
-  /** It ends before the wait of {@code BalanceRequests}, because the path probes need new rules. */
+  /** It ends before a flow divider stops waiting for the path probes, which need new rules. */
   private static final long WAIT_NANOS = 8_000_000_000L;
 
   private Set<ServiceIp> ips = Set.of();
@@ -27,12 +27,12 @@ public final class InheritedRing {
   }
 
   /**
-   * Whether the old rules stay for now. Once they have been replaced, that is final.
+   * Gives the old rules up for good, unless they are still the best that this host has.
    *
    * @param joining the IPs that need a rule from now on
    * @param awaitsPeers whether this speaker knows nothing of some other node
    */
-  public boolean stays(Set<ServiceIp> joining, boolean awaitsPeers, long nowNanos) {
+  public void review(Set<ServiceIp> joining, boolean awaitsPeers, long nowNanos) {
     untilNanos = Instants.earlier(untilNanos, nowNanos + WAIT_NANOS);
     if (ips.isEmpty()
         || !awaitsPeers
@@ -41,6 +41,10 @@ public final class InheritedRing {
       ips = Set.of();
       untilNanos = Instants.NEVER;
     }
+  }
+
+  /** Whether the old rules stay in force, so that this speaker sends none of its own. */
+  public boolean stays() {
     return !ips.isEmpty();
   }
 

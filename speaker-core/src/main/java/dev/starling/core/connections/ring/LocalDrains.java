@@ -84,23 +84,34 @@ public final class LocalDrains {
     return draining.containsKey(ip) || lingering.containsKey(ip);
   }
 
-  /** Begins drains. The {@code inherited} ones are no news, and most end when the IP returns. */
-  public void begin(List<KeptIp> ips, boolean inherited, long nowNanos, StepEffects out) {
-    for (KeptIp ip : ips) {
-      lingering.remove(ip.ip());
-      long since = inherited ? recalledNanos.getOrDefault(ip.ip(), nowNanos) : nowNanos;
-      draining.put(ip.ip(), new Drain(ip.rule().service(), null, since, since + ip.drainNanos()));
-    }
-    if (inherited) {
-      ips.forEach(ip -> unlogged.add(ip.ip()));
-    } else if (!ips.isEmpty()) {
+  /** Begins the drains of IPs that this node has just lost. */
+  public void begin(List<KeptIp> ips, long nowNanos, StepEffects out) {
+    ips.forEach(ip -> add(ip, nowNanos));
+    if (!ips.isEmpty()) {
       out.note(new Note.ConnectionDrainBegan(ips.getFirst().ip().text(), ips.size()));
     }
   }
 
+  /**
+   * Drains what this host held under its previous speaker. A stored drain keeps its time, so that
+   * restarts cannot prolong it. Most of the others end when the IP returns, so none is logged.
+   */
+  public void inherit(List<KeptIp> ips, long nowNanos) {
+    for (KeptIp ip : ips) {
+      add(ip, recalledNanos.getOrDefault(ip.ip(), nowNanos));
+      unlogged.add(ip.ip());
+    }
+  }
+
+  private void add(KeptIp ip, long sinceNanos) {
+    lingering.remove(ip.ip());
+    draining.put(
+        ip.ip(), new Drain(ip.rule().service(), null, sinceNanos, sinceNanos + ip.drainNanos()));
+  }
+
   /** Keeps passing packets on for a moment, without a drain. */
   public void linger(ServiceIp ip, long nowNanos) {
-    lingering.put(ip, new Ended(nowNanos + LINGER_NANOS, false));
+    lingering.put(ip, new Ended(nowNanos + LINGER_NANOS, /* wakes= */ false));
   }
 
   /**
@@ -139,20 +150,29 @@ public final class LocalDrains {
         });
   }
 
-  /** Whether a drain has been {@code unreachable} for longer than a move of the IP explains. */
-  public boolean isCutOff(ServiceIp ip, boolean unreachable, boolean lateClaim, long nowNanos) {
-    if (!unreachable) {
-      cutOffNanos.remove(ip);
-      return false;
-    }
-    long untilNanos = nowNanos + (lateClaim ? PLAN_NANOS : SHORTEST_NANOS);
-    return Instants.hasCome(cutOffNanos.merge(ip, untilNanos, Instants::earlier), nowNanos);
+  /** Whether a drain has been unreachable for longer than a move of the IP explains. */
+  public boolean isCutOff(ServiceIp ip, long nowNanos) {
+    return Instants.hasCome(cutOffNanos.getOrDefault(ip, Instants.NEVER), nowNanos);
   }
 
-  /** Ends the drains that are over, or for which {@code obstacle} has a cause. */
+  /**
+   * Records that no node passes the IP's packets on to this one. That is normal for a moment, until
+   * the next owner has claimed. A later call can only shorten the wait.
+   *
+   * @param lateClaim whether the next owner can forward, but has not claimed yet
+   */
+  public void recordUnreachable(ServiceIp ip, boolean lateClaim, long nowNanos) {
+    cutOffNanos.merge(ip, nowNanos + (lateClaim ? PLAN_NANOS : SHORTEST_NANOS), Instants::earlier);
+  }
+
+  public void recordReachable(ServiceIp ip) {
+    cutOffNanos.remove(ip);
+  }
+
+  /** Ends the drains that are over, or for which {@code earlyEnd} has a cause. */
   public void review(
       Map<ServiceIp, KeptIp> ips,
-      Function<KeptIp, @Nullable End> obstacle,
+      Function<KeptIp, @Nullable End> earlyEnd,
       long nowNanos,
       StepEffects out) {
     Map<End, List<ServiceIp>> ended = new TreeMap<>();
@@ -167,7 +187,7 @@ public final class LocalDrains {
                 was.connections(),
                 was.sinceNanos(),
                 was.sinceNanos() + ip.drainNanos()));
-        end = obstacle.apply(ip);
+        end = earlyEnd.apply(ip);
       }
       if (end == null && empty.contains(each.getKey())) {
         end = End.CLOSED;

@@ -25,12 +25,20 @@ public final class MemoryRequests {
   }
 
   /**
-   * Returns the request that is due, if any.
+   * Returns the request that is due, if any, and counts it as sent.
    *
    * @param own null if no IP keeps connections
-   * @param leftNanos null while the speaker goes on
    */
-  public List<Effect> due(@Nullable HolderReport own, @Nullable Long leftNanos) {
+  public List<Effect> takeChange(@Nullable HolderReport own) {
+    return take(own, null);
+  }
+
+  /** Like {@link #takeChange}, for a speaker that ends. The memory then says when it has left. */
+  public List<Effect> takeLast(@Nullable HolderReport own, long nowNanos) {
+    return take(own, nowNanos);
+  }
+
+  private List<Effect> take(@Nullable HolderReport own, @Nullable Long leftNanos) {
     if (own != null && !own.ready()) {
       return List.of();
     }

@@ -155,11 +155,13 @@ public final class PeerHolders {
       absent.stream()
           .filter(it -> it.node.equals(gone.node))
           .forEach(it -> gone.correctedBy.addAll(it.correctedBy));
-      if (!gone.node.equals(self)
-          && members.knownNodes().contains(gone.node)
-          && (starting
-              ? !sawLeave(gone.node)
-              : missedMoves(gone, ips) && gone.correctedBy.add(peer))) {
+      if (gone.node.equals(self) || !members.knownNodes().contains(gone.node)) {
+        continue;
+      }
+      if (starting && !sawLeave(gone.node)) {
+        news.add(gone);
+      } else if (!starting && missedMoves(gone, ips) && !gone.correctedBy.contains(peer)) {
+        gone.correctedBy.add(peer);
         news.add(gone);
       }
     }
@@ -339,7 +341,8 @@ public final class PeerHolders {
    * Ends the drains of absent hosts that are dead or out of time, and returns the next such time.
    */
   public long expire(HostSilence silence, long nowNanos) {
-    absent.removeIf(each -> each.expires(isAnyStalled(), nowNanos));
+    absent.forEach(each -> each.awaitStalledMembers(isAnyStalled(), nowNanos));
+    absent.removeIf(each -> each.isOver(nowNanos));
     long next = exits.update(silence, nowNanos);
     for (AbsentHolder each : absent) {
       next =

@@ -19,14 +19,25 @@ import org.jspecify.annotations.Nullable;
 public final class Ranks {
   static final int RANK_MAX = 255;
 
-  /**
-   * A holder of one IP.
-   *
-   * @param away whether its speaker is leaving or gone
-   */
-  record Place(String node, int rank, boolean away) {
+  /** Whether a holder's speaker can still change its rule. */
+  enum Presence {
+    PRESENT,
+    /** Its speaker is leaving or gone, or has only just returned. */
+    AWAY,
+    /** It is away, and its host has been dead, so it may have rebooted without its rule. */
+    WAS_DEAD
+  }
+
+  /** A holder of one IP. One that was dead counts as older than all others, whatever its rank. */
+  record Place(String node, int rank, Presence presence) {
     static final Comparator<Place> OLDEST_FIRST =
-        Comparator.comparingInt(Place::rank).thenComparing(Place::node);
+        Comparator.comparing((Place it) -> it.presence != Presence.WAS_DEAD)
+            .thenComparingInt(Place::rank)
+            .thenComparing(Place::node);
+
+    boolean away() {
+      return presence != Presence.PRESENT;
+    }
 
     boolean isOlderThan(Place other) {
       return OLDEST_FIRST.compare(this, other) < 0;
@@ -79,7 +90,7 @@ public final class Ranks {
     if (last == null && !own) {
       return null;
     }
-    var was = new Place(node, last == null ? Integer.MAX_VALUE : last, false);
+    var was = new Place(node, last == null ? Integer.MAX_VALUE : last, Presence.PRESENT);
     Place elder = null;
     // A tail that lost its place and then went to the front would lead back to the younger holders.
     boolean needed = tailUntilNanos != Instants.NEVER && others.stream().anyMatch(Place::away);
@@ -88,15 +99,18 @@ public final class Ranks {
         elder = other;
         break;
       }
-      needed |= other.away;
+      needed |= other.away();
     }
     // Closing the gaps keeps the order, and keeps the ranks small.
-    int rank = elder == null ? 0 : Math.clamp(elder.rank + 1, 0, Math.min(was.rank, RANK_MAX));
+    int rank =
+        elder == null || elder.presence == Presence.WAS_DEAD
+            ? 0
+            : Math.clamp(elder.rank + 1, 0, Math.min(was.rank, RANK_MAX));
     ranks.put(key, rank);
     if (own || (needed && elder != null)) {
       declared.add(key);
     }
-    return new Place(node, rank, false);
+    return new Place(node, rank, Presence.PRESENT);
   }
 
   /**

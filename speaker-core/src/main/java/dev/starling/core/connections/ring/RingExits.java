@@ -31,7 +31,7 @@ public final class RingExits {
     absent.reversed().forEach(this::awaitEarlierLeavers);
     long next = Instants.NEVER;
     for (AbsentHolder each : absent) {
-      next = Instants.earlier(next, each.age(ringEndNanos(each), nowNanos));
+      next = Instants.earlier(next, each.leaveRingAt(ringEndNanos(each), nowNanos));
     }
     return next;
   }
@@ -54,7 +54,7 @@ public final class RingExits {
   /** A late member may still lead to a host that left earlier, and has no tail for this one. */
   private void awaitEarlierLeavers(AbsentHolder holder) {
     for (AbsentHolder each : absent) {
-      if (each.beside != null && !each.report.stopping() && holder.hasTailFor(each)) {
+      if (each.awaitsRingExit() && !each.report.stopping() && holder.hasTailFor(each)) {
         long endNanos = Instants.earlier(ringEndNanos(each), holder.knownLimitNanos);
         holder.knownNanos = Instants.later(holder.knownNanos, endNanos);
       }
@@ -73,7 +73,7 @@ public final class RingExits {
     }
     return Delays.SKEW_NANOS
         + absent.stream()
-            .filter(it -> it.beside != null && !it.report.stopping())
+            .filter(it -> it.awaitsRingExit() && !it.report.stopping())
             .filter(it -> !it.hasTailFor(holder))
             .map(it -> it.knownNanos)
             .reduce(holder.knownNanos, Instants::later);

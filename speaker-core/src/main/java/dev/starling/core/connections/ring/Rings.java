@@ -4,6 +4,7 @@ import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.ring.Ranks.Place;
+import dev.starling.core.connections.ring.Ranks.Presence;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -50,7 +52,12 @@ public final class Rings {
       boolean wide,
       List<String> members,
       List<String> tails,
-      List<String> chain) {}
+      List<String> chain) {
+    /** Returns the size of the ring with these peers. */
+    int sizeOf(Set<String> ring) {
+      return ring.size() + (own ? 1 : 0);
+    }
+  }
 
   public final Map<Hop, Set<ServiceIp>> rules = new HashMap<>();
 
@@ -103,13 +110,14 @@ public final class Rings {
         members.add(peer.getKey());
         // Some member may take a leaving node out of the ring before this one does.
         boolean away = theirs.leaving() || peers.hasJustReturned(peer.getKey());
-        places.add(new Place(peer.getKey(), theirs.rank(key), away));
+        places.add(
+            new Place(peer.getKey(), theirs.rank(key), away ? Presence.AWAY : Presence.PRESENT));
         ranked &= theirs.ranks() != null;
       }
     }
     for (AbsentHolder each : peers.absent()) {
       if (each.held.containsKey(key) && !peers.isReady(each.node)) {
-        places.add(new Place(each.node, each.rank(key), true));
+        places.add(each.place(key));
         ranked &= each.report.ranks() != null;
         if (each.isInRing(key)) {
           members.add(each.node);
@@ -141,7 +149,7 @@ public final class Rings {
     boolean wide = ip.isActiveActive() && nodes > Hop.SIZE_MAX;
     var holders =
         new Holders(ip.ip().isIpv6(), ranks.declared().contains(key), wide, members, tails, chain);
-    for (Set<ServiceIp> ips : known.computeIfAbsent(holders, this::rulesOf)) {
+    for (Set<ServiceIp> ips : known.computeIfAbsent(holders, this::addRules)) {
       ips.add(ip.ip());
     }
   }
@@ -150,7 +158,7 @@ public final class Rings {
     return places.map(Place::node).collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private List<Set<ServiceIp>> rulesOf(Holders holders) {
+  private List<Set<ServiceIp>> addRules(Holders holders) {
     for (String peer : holders.members) {
       if (cards.keySet().stream().allMatch(link -> addressOf(peer, link, holders.ipv6) == null)) {
         unreachable.add(peer);
@@ -158,7 +166,12 @@ public final class Rings {
     }
     List<Set<ServiceIp>> sets = new ArrayList<>();
     for (String link : cards.keySet()) {
-      Hop hop = hop(link, holders);
+      TreeSet<String> ring =
+          holders.members.stream()
+              .filter(peer -> isUsable(peer, link, holders))
+              .collect(Collectors.toCollection(TreeSet::new));
+      tooLarge |= knowledge != Knowledge.OUTDATED && holders.sizeOf(ring) > Hop.WIDE_SIZE_MAX;
+      Hop hop = hop(link, ring, holders);
       if (hop.next() != null || hop.tail() != null || hop.drops()) {
         sets.add(rules.computeIfAbsent(hop, _ -> new HashSet<>()));
       }
@@ -166,23 +179,26 @@ public final class Rings {
     return sets;
   }
 
-  private Hop hop(String link, Holders holders) {
+  /** Whether packets can go to the peer on this link. A silent host would swallow them. */
+  private boolean isUsable(String peer, String link, Holders holders) {
+    return addressOf(peer, link, holders.ipv6) != null && !silence.isSilent(peer, link);
+  }
+
+  private Hop hop(String link, NavigableSet<String> ring, Holders holders) {
     if (knowledge == Knowledge.OUTDATED) {
-      return new Hop(link, 0, null, null, null, false, true);
+      return Hop.droppingAll(link);
     }
     boolean drops = knowledge == Knowledge.PARTIAL;
-    Predicate<String> usable =
-        peer -> addressOf(peer, link, holders.ipv6) != null && !silence.isSilent(peer, link);
+    Predicate<String> usable = peer -> isUsable(peer, link, holders);
     ServiceIp tail = firstOf(holders.tails.stream().filter(usable), link, holders);
     ServiceIp onward = firstOf(holders.chain.stream().filter(usable), link, holders);
-    TreeSet<String> ring =
-        holders.members.stream().filter(usable).collect(Collectors.toCollection(TreeSet::new));
+
     if (ring.isEmpty()) {
-      return new Hop(link, 0, null, tail, onward, false, drops);
+      return Hop.withoutRing(link, tail, onward, drops);
     }
-    int size = ring.size() + (holders.own ? 1 : 0);
+    int size = holders.sizeOf(ring);
     boolean wide = holders.wide || size > Hop.SIZE_MAX;
-    tooLarge |= size > Hop.WIDE_SIZE_MAX;
+
     String next = Objects.requireNonNullElse(ring.higher(node), ring.first());
     return new Hop(
         link, hops(size, wide), addressOf(next, link, holders.ipv6), tail, onward, wide, drops);

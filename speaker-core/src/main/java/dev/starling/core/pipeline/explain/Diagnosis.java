@@ -3,7 +3,6 @@ package dev.starling.core.pipeline.explain;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.absence.stall.StallStatus;
-import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.linkcheck.LinkEvidence;
@@ -11,11 +10,9 @@ import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -29,7 +26,6 @@ import java.util.stream.Stream;
  * @param graces the nodes that keep their IPs while their speakers restart
  * @param failbackDelays of this node and the other members
  * @param peerSubnets the subnets of the peers' service links
- * @param balance the shares of each balanced IP
  * @param features what the parts of the optional features show
  */
 public record Diagnosis(
@@ -42,7 +38,6 @@ public record Diagnosis(
     List<FailbackDelay> failbackDelays,
     List<Subnet> peerSubnets,
     PathStatus paths,
-    Map<ServiceIp, BalanceStatus> balance,
     ServiceProbeStatus probes,
     List<PrimaryStatus> primaries,
     FeatureValues features) {
@@ -58,7 +53,6 @@ public record Diagnosis(
           List.of(),
           List.of(),
           PathStatus.NONE,
-          Map.of(),
           ServiceProbeStatus.NONE,
           List.of(),
           FeatureValues.NONE);

@@ -52,8 +52,7 @@ public final class FieldCodec {
   /** The field with the token of a member's path probes, and the IPs that it drains. */
   public static final int PATHS = 16;
 
-  /** The field with the balanced IPs for which a member takes new flows. */
-  public static final int OFFERS = 17;
+  // Type 17 belongs to an optional feature, which declares it in its own package.
 
   /** The field with a member's calls to a provider's API. */
   public static final int PROVIDER_CALLS = 20;

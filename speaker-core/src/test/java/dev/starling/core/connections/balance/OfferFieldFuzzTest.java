@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.HolderReport.Flag;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,11 +13,7 @@ import java.util.stream.IntStream;
 class OfferFieldFuzzTest {
   private static final HolderReport REPORT =
       new HolderReport(
-          true,
-          true,
-          true,
-          false,
-          false,
+          Set.of(Flag.FORWARDS, Flag.RESETS, Flag.READY),
           List.of(),
           Set.of(5),
           Set.of(-7, 1, 9),

@@ -3,6 +3,7 @@ package dev.starling.core.connections.requests;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.connections.requests.HolderReport.Flag;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ class HolderReportTest {
   private static HolderReport holder(
       Set<Integer> serving, List<HolderReport.Absence> absent, Map<Integer, Integer> ranks) {
     return new HolderReport(
-        true, false, true, false, false, List.of(), Set.of(1), serving, absent, ranks);
+        Set.of(Flag.FORWARDS, Flag.READY), List.of(), Set.of(1), serving, absent, ranks);
   }
 
   private static List<Byte> bytes(String hex) {

@@ -25,6 +25,7 @@ class LocalDrainsTest {
   }
 
   private boolean isCutOff(boolean lateClaim, long millis) {
-    return drains.isCutOff(IP, true, lateClaim, millis * 1_000_000);
+    drains.recordUnreachable(IP, lateClaim, millis * 1_000_000);
+    return drains.isCutOff(IP, millis * 1_000_000);
   }
 }

@@ -31,7 +31,7 @@ public record Balance(List<Group> groups, boolean shared) implements ActiveActiv
 
   /** The setting of an IP that only candidates of its election serve. */
   public Balance(List<Group> groups) {
-    this(groups, false);
+    this(groups, /* shared= */ false);
   }
 
   /** Returns the rule's setting, or null if its IP is not balanced. */
@@ -46,7 +46,9 @@ public record Balance(List<Group> groups, boolean shared) implements ActiveActiv
 
   /** All ports, with equal weights. */
   public static Balance even(String service) {
-    return new Balance(List.of(new Group(service, List.of(), false, 1, Map.of())));
+    return new Balance(
+        List.of(
+            new Group(service, List.of(), /* byClient= */ false, /* otherWeight= */ 1, Map.of())));
   }
 
   /** Whether any group gives the node a weight. */

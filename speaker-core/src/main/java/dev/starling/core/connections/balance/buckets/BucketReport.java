@@ -21,5 +21,7 @@ public sealed interface BucketReport extends KernelReport.OfFeature {
    * For each family, whether replies to clients behind a router leave by a link of a balanced IP;
    * reported on each change.
    */
-  record ReturnRoutes(boolean ipv4, boolean ipv6) implements BucketReport {}
+  record ReturnRoutes(boolean ipv4, boolean ipv6) implements BucketReport {
+    public static final ReturnRoutes NONE = new ReturnRoutes(/* ipv4= */ false, /* ipv6= */ false);
+  }
 }

@@ -52,7 +52,11 @@ public record BucketTable(
     return search == null
         ? this
         : new BucketTable(
-            link, byClient, buckets, servers, new Search(search.next, search.hops, true));
+            link,
+            byClient,
+            buckets,
+            servers,
+            new Search(search.next, search.hops, /* open= */ true));
   }
 
   /**
