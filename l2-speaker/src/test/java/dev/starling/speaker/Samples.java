@@ -9,7 +9,7 @@ import dev.starling.core.SpeakerStatus;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.report.node.BalanceSamples;
+import dev.starling.speaker.feature.balance.BalanceSamples;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

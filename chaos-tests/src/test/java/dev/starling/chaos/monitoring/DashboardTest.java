@@ -3,6 +3,7 @@ package dev.starling.chaos.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.serve.metrics.Metric;
 import dev.starling.speaker.serve.metrics.Metrics;
 import java.io.IOException;
@@ -118,7 +119,7 @@ final class DashboardTest {
 
   private static Metric metric(String name) {
     String histogram = name.replaceFirst("_(count|sum|bucket)$", "");
-    return Metrics.ALL.stream()
+    return Metrics.all(SpeakerFeatures.metrics()).stream()
         .filter(it -> it.title().equals(it.type() == Metric.Type.HISTOGRAM ? histogram : name))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no metric " + name));

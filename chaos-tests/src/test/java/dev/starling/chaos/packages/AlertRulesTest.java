@@ -8,6 +8,7 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.membership.DropReason;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.serve.metrics.Metric;
 import dev.starling.speaker.serve.metrics.Metrics;
 import java.io.IOException;
@@ -147,7 +148,7 @@ final class AlertRulesTest {
   }
 
   private static Metric metric(String title) {
-    return Metrics.ALL.stream()
+    return Metrics.all(SpeakerFeatures.metrics()).stream()
         .filter(metric -> metric.title().equals(title))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no metric " + title));

@@ -6,7 +6,6 @@ import dev.starling.core.Owners;
 import dev.starling.core.RestartState;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.KeyConvergence;
-import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.membership.KeyStretching;
@@ -313,7 +312,7 @@ final class RunningSpeaker {
 
   private boolean isNote(Problem problem) {
     return BestEffortNotes.isNote(
-        problem, inForce, !BalancedIps.in(loop.diagnosis().features()).isEmpty());
+        problem, inForce, SpeakerFeatures.needForwarding(loop.diagnosis()));
   }
 
   /**
@@ -386,7 +385,8 @@ final class RunningSpeaker {
             plans,
             problems);
     control.detailsFrom(status::details);
-    SpeakerMetrics metrics = new SpeakerMetrics(status::forMetrics, this::counters);
+    SpeakerMetrics metrics =
+        new SpeakerMetrics(status::forMetrics, this::counters, SpeakerFeatures.metrics());
     reporter.count(metrics::note);
     refusals.count(metrics);
     http =

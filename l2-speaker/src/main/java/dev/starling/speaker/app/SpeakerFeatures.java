@@ -2,6 +2,7 @@ package dev.starling.speaker.app;
 
 import dev.starling.core.Event;
 import dev.starling.core.Note;
+import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.address.AddressFollower;
@@ -16,6 +17,7 @@ import dev.starling.speaker.feature.provider.ProviderInSpeaker;
 import dev.starling.speaker.feature.serviceroute.ServiceRouteInSpeaker;
 import dev.starling.speaker.feature.spread.SpreadInSpeaker;
 import dev.starling.speaker.serve.log.NoteLine;
+import dev.starling.speaker.serve.metrics.FeatureMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -83,6 +85,15 @@ public final class SpeakerFeatures {
       all = counters == null ? all : all.with(counters);
     }
     return all;
+  }
+
+  /** Returns the metrics of the features that have some. */
+  public static List<FeatureMetrics> metrics() {
+    return collect(SpeakerFeature::metrics);
+  }
+
+  static boolean needForwarding(Diagnosis diagnosis) {
+    return ALL.stream().anyMatch(feature -> feature.needsForwarding(diagnosis));
   }
 
   private static <T> List<T> collect(Function<SpeakerFeature, @Nullable T> part) {

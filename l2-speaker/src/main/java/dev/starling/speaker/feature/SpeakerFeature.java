@@ -1,10 +1,12 @@
 package dev.starling.speaker.feature;
 
 import dev.starling.core.Note;
+import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.address.AddressFollower;
 import dev.starling.speaker.connections.kernel.ForwardingExtension;
 import dev.starling.speaker.serve.log.NoteLine;
+import dev.starling.speaker.serve.metrics.FeatureMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,19 @@ public interface SpeakerFeature {
    * connect to Pods directly. Without the API server, the speaker then resets such connections.
    */
   default boolean coversDirectConnections(SpeakerSettings settings) {
+    return false;
+  }
+
+  /** Returns the feature's metrics, or null. */
+  default @Nullable FeatureMetrics metrics() {
+    return null;
+  }
+
+  /**
+   * Whether the feature depends on the forwarding of connections at the moment, so that an obstacle
+   * to it is a fault.
+   */
+  default boolean needsForwarding(Diagnosis diagnosis) {
     return false;
   }
 }

@@ -1,6 +1,6 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.report.node.BalanceSamples;
+import dev.starling.speaker.feature.balance.BalanceSamples;
 import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.balance.Division;

@@ -7,7 +7,7 @@ import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.core.health.PrivateText;
-import dev.starling.speaker.report.node.BalanceSamples;
+import dev.starling.speaker.feature.balance.BalanceSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.status.node.NodeStatus;
 import java.time.Instant;

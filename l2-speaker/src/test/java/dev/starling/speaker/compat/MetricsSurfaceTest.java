@@ -7,7 +7,8 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.report.node.BalanceSamples;
+import dev.starling.speaker.app.SpeakerFeatures;
+import dev.starling.speaker.feature.balance.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.serve.metrics.EdgeCounters;
@@ -62,7 +63,8 @@ class MetricsSurfaceTest {
     var metrics =
         new SpeakerMetrics(
             new StatusAssembler(Examples.status()).membership(group).kubernetes(kubernetes)::build,
-            () -> new EdgeCounters(frames, frames, 1, one, 1, 1, 0, Map.of(), FeatureValues.NONE));
+            () -> new EdgeCounters(frames, frames, 1, one, 1, 1, 0, Map.of(), FeatureValues.NONE),
+            SpeakerFeatures.metrics());
     Examples.notes().forEach(metrics::note);
     String scraped =
         metrics.scrape()

@@ -2,12 +2,15 @@ package dev.starling.speaker.feature.balance;
 
 import dev.starling.core.Note;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.connections.balance.buckets.SharesChanged;
+import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.speaker.connections.kernel.ForwardingExtension;
 import dev.starling.speaker.feature.FeatureContext;
 import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.feature.SpeakerFeature;
 import dev.starling.speaker.serve.log.NoteLine;
+import dev.starling.speaker.serve.metrics.FeatureMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +26,16 @@ public final class BalanceInSpeaker implements SpeakerFeature {
   @Override
   public FeatureEdge connect(FeatureContext speaker) {
     return new FinalDrainTimer();
+  }
+
+  @Override
+  public FeatureMetrics metrics() {
+    return new BalanceMetrics();
+  }
+
+  @Override
+  public boolean needsForwarding(Diagnosis diagnosis) {
+    return !BalancedIps.in(diagnosis.features()).isEmpty();
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.starling.settings.config.marks.MarkSettings;
 import dev.starling.speaker.feature.FeatureContext;
 import dev.starling.speaker.feature.FeatureEdge;
 import dev.starling.speaker.feature.SpeakerFeature;
+import dev.starling.speaker.serve.metrics.FeatureMetrics;
 
 /**
  * Adds to the daemon the setting {@code kubernetes.deadNodes}, which marks the Pods of a dead node
@@ -26,5 +27,10 @@ public final class MarksInSpeaker implements SpeakerFeature {
   public boolean coversDirectConnections(SpeakerSettings settings) {
     MarkSettings marks = MarkSettings.of(settings);
     return marks.backends() && marks.mode() == DeadNodeMode.MARK;
+  }
+
+  @Override
+  public FeatureMetrics metrics() {
+    return new DeadNodeMetrics();
   }
 }

@@ -13,8 +13,8 @@ import java.util.List;
 public final class BestEffortNotes {
   private BestEffortNotes() {}
 
-  /** {@code balances} says whether an IP is balanced, which needs the forwarding of connections. */
-  public static boolean isNote(Problem problem, SpeakerSettings settings, boolean balances) {
+  /** {@code needed} says whether a feature in use depends on the forwarding of connections. */
+  public static boolean isNote(Problem problem, SpeakerSettings settings, boolean needed) {
     KubernetesSection kubernetes = settings.kubernetes();
     if (kubernetes == null) {
       return false;
@@ -27,7 +27,7 @@ public final class BestEffortNotes {
       case ProblemCode.PING_NOT_ANSWERED, ProblemCode.PING_RANGES_EXCEEDED ->
           kubernetes.bestEffort().ping();
       case ProblemCode.DEAD_PODS_NOT_AVOIDED -> connections;
-      default -> connections && !balances && problem.concernsConnections();
+      default -> connections && !needed && problem.concernsConnections();
     };
   }
 

@@ -27,11 +27,16 @@ final class Exposition {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final List<Metric> metrics;
   private final Map<Metric, MultiGauge> gauges = new HashMap<>();
   private final Map<Metric, Map<List<String>, Meter>> counters = new HashMap<>();
 
   /** The registered meters read their values from here. */
   private Sample current = new Sample();
+
+  Exposition(List<Metric> metrics) {
+    this.metrics = metrics;
+  }
 
   /** Adds a failover to the histograms. */
   void record(FlightRecord flight) {
@@ -51,7 +56,7 @@ final class Exposition {
   /** Everything, in Prometheus' text format. */
   String text(Sample sample) {
     current = sample;
-    for (Metric metric : Metrics.ALL) {
+    for (Metric metric : metrics) {
       switch (metric.type()) {
         case GAUGE -> updateGauges(metric);
         case COUNTER -> updateCounters(metric);

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Collects metrics in the order of their declarations, which is their order in the manual. */
-final class MetricTable {
+public final class MetricTable {
   private final List<Metric> metrics = new ArrayList<>();
 
-  Metric gauge(String title, String doc, String... labels) {
+  public Metric gauge(String title, String doc, String... labels) {
     return add(new Metric(title, Metric.Type.GAUGE, List.of(labels), doc));
   }
 
-  Metric counter(String title, String doc, String... labels) {
+  public Metric counter(String title, String doc, String... labels) {
     return add(new Metric(title, Metric.Type.COUNTER, List.of(labels), doc));
   }
 

@@ -188,20 +188,22 @@ public final class Metrics {
           "Services and parts of objects that are not announced as asked.",
           "reason");
 
-  /** Every metric, in the order of the page's table. */
-  public static final List<Metric> ALL =
-      Stream.of(
-              TABLE,
-              RestartMetrics.TABLE,
-              ConnectionMetrics.TABLE,
-              BalanceMetrics.TABLE,
-              StallMetrics.TABLE,
-              DampingMetrics.TABLE,
-              BgpMetrics.TABLE,
-              AssignMetrics.TABLE,
-              DeadNodeMetrics.TABLE)
-          .flatMap(MetricTable::stream)
-          .toList();
+  private static final List<MetricTable> COMMON =
+      List.of(
+          TABLE,
+          RestartMetrics.TABLE,
+          ConnectionMetrics.TABLE,
+          StallMetrics.TABLE,
+          DampingMetrics.TABLE,
+          BgpMetrics.TABLE,
+          AssignMetrics.TABLE);
 
   private Metrics() {}
+
+  /** Returns every metric, in the order of the page's table. Those of the features come last. */
+  public static List<Metric> all(List<FeatureMetrics> features) {
+    return Stream.concat(COMMON.stream(), features.stream().map(FeatureMetrics::table))
+        .flatMap(MetricTable::stream)
+        .toList();
+  }
 }

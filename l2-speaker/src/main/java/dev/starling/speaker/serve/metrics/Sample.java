@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /** The gauges and counters of one scrape. A series that is not set here is not exported. */
-final class Sample {
+public final class Sample {
   /** For each metric, so that one with many labels cannot displace another. */
   static final int MAX_SERIES = 4_096;
 
   private final Map<Metric, Map<List<String>, Double>> values = new HashMap<>();
 
   /** Sets the value of a series; one label for each of the metric's, in their order. */
-  void set(Metric metric, Number value, String... labels) {
+  public void set(Metric metric, Number value, String... labels) {
     if (labels.length != metric.labels().size()) {
       throw new IllegalStateException(metric.title() + " has the labels " + metric.labels());
     }

@@ -4,7 +4,6 @@ import dev.starling.core.FlightRecord;
 import dev.starling.core.Note;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerState;
-import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.NodeStatus;
 import java.util.HashMap;
@@ -28,6 +27,7 @@ public final class SpeakerMetrics {
 
   private final Supplier<NodeStatus> statusSource;
   private final Supplier<EdgeCounters> edgeSource;
+  private final List<FeatureMetrics> features;
   private final EventCounters counters = new EventCounters();
   private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
@@ -35,7 +35,9 @@ public final class SpeakerMetrics {
   private @Nullable Exposition exposition;
 
   /** Reads the status and the counters at each scrape. */
-  public SpeakerMetrics(Supplier<NodeStatus> status, Supplier<EdgeCounters> edges) {
+  public SpeakerMetrics(
+      Supplier<NodeStatus> status, Supplier<EdgeCounters> edges, List<FeatureMetrics> features) {
+    this.features = features;
     statusSource = status;
     edgeSource = edges;
     for (SpeakerState state : SpeakerState.values()) {
@@ -111,7 +113,9 @@ public final class SpeakerMetrics {
     counters.copyTo(sample);
     speaker(sample, status);
     NeededLinks needed = new NeededLinks(status.links(), edges.subnets());
-    BalanceMetrics.sample(status, ips(sample, status, needed), sample);
+    Set<String> owned = sampleIps(sample, status, needed);
+    var readings = new FeatureMetrics.Readings(status, owned, edges.features());
+    features.forEach(feature -> feature.sample(readings, sample));
     links(sample, status, needed);
     edges(sample, edges);
     RestartMetrics.sample(status.restarts(), sample);
@@ -132,7 +136,7 @@ public final class SpeakerMetrics {
       kubernetes(sample, KubernetesNumbers.of(status.kubernetes()));
     }
     if (exposition == null) {
-      exposition = new Exposition();
+      exposition = new Exposition(Metrics.all(features));
     }
     flights.drain().forEach(exposition::record);
     return exposition.text(sample);
@@ -181,8 +185,8 @@ public final class SpeakerMetrics {
     }
   }
 
-  /** Returns the IPs that this node owns. */
-  private Set<String> ips(Sample sample, NodeStatus status, NeededLinks needed) {
+  /** Sets the series of the IPs, and returns those that this node owns. */
+  private Set<String> sampleIps(Sample sample, NodeStatus status, NeededLinks needed) {
     Set<String> owned = new HashSet<>();
     Map<String, Long> unowned = new HashMap<>();
     // Once only: each IP is ranked when it is read.
@@ -246,10 +250,10 @@ public final class SpeakerMetrics {
     sample.set(Metrics.ADDRESS_ERRORS, edges.addressErrors());
     sample.set(Metrics.QUEUE_DEPTH, edges.queueDepth());
     sample.set(Metrics.LOOP_LAG, edges.loopLagNanos() / 1e9);
-    DeadNodeMetrics.sample(edges.features().get(MarkerStatus.class), sample);
   }
 
-  static String word(Enum<?> value) {
+  /** Returns a constant as the value of a label. */
+  public static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -31,13 +31,13 @@ class BestEffortNotesTest {
     "peer_silent, false, false"
   })
   void onlyTheObstacleOfAFeatureThatNobodyAskedForIsANote(
-      String cause, boolean balances, boolean note) {
+      String cause, boolean needed, boolean note) {
     var problem = new Problem(cause, "", "", "");
     SpeakerSettings asked = settings("connections: {drain: 1m}, kubernetes: {ping: true}", DEFAULT);
 
-    assertThat(BestEffortNotes.isNote(problem, settings("kubernetes: {}", DEFAULT), balances))
+    assertThat(BestEffortNotes.isNote(problem, settings("kubernetes: {}", DEFAULT), needed))
         .isEqualTo(note);
-    assertThat(BestEffortNotes.isNote(problem, asked, balances)).isFalse();
+    assertThat(BestEffortNotes.isNote(problem, asked, needed)).isFalse();
   }
 
   @Test

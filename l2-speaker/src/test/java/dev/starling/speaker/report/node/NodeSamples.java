@@ -30,6 +30,7 @@ import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.address.AddressReport;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.assignment.AssignmentReport;
@@ -186,13 +187,15 @@ public final class NodeSamples {
 
   /** Returns the metrics of {@link #host}, after one note of each kind. */
   public static String hostMetrics() {
-    var metrics = new SpeakerMetrics(NodeSamples::host, () -> counters(null));
+    var metrics =
+        new SpeakerMetrics(NodeSamples::host, () -> counters(null), SpeakerFeatures.metrics());
     Samples.NOTES.forEach(metrics::note);
     return metrics.scrape();
   }
 
   public static String podMetrics() {
-    return new SpeakerMetrics(NodeSamples::pod, () -> counters(MARKING)).scrape();
+    return new SpeakerMetrics(NodeSamples::pod, () -> counters(MARKING), SpeakerFeatures.metrics())
+        .scrape();
   }
 
   /** n2 keeps 10.0.0.80 within its restart grace, which is no drain. */

@@ -14,6 +14,7 @@ import dev.starling.speaker.announce.link.FakeOpener;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FrameLease;
@@ -174,7 +175,8 @@ class SpeakerHealthTest {
     SpeakerMetrics metrics =
         new SpeakerMetrics(
             new StatusAssembler(loop.lastStatus())::build,
-            () -> EdgeCounters.of(table, queue, loop, notifications, 0, null));
+            () -> EdgeCounters.of(table, queue, loop, notifications, 0, null),
+            SpeakerFeatures.metrics());
     reporter.count(metrics::note);
     reporter.onNote(new Note.Suspected("n3", 200), 0);
 

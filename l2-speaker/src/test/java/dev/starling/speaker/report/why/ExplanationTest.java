@@ -13,7 +13,6 @@ import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.serve.http.Query;
@@ -24,13 +23,11 @@ import dev.starling.status.why.Explanation;
 import dev.starling.status.why.Subject;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ExplanationTest {
@@ -94,55 +91,6 @@ class ExplanationTest {
     assertThat(ask("far", List.of(), Map.of("n3", peer.replace('\'', '"'))).toString())
         .contains("n3 ranks last because the Node is cordoned, but no node is better.")
         .contains("n3: Run kubectl uncordon");
-  }
-
-  @Test
-  void theSharesAreThoseOfTheOwner() {
-    String peer =
-        "{'services':[{'name':'web'}],'ips':[{'ip':'10.0.0.80','balance':{'groups':[{'weights':{'n3':1}}]}}]}";
-    Answerer state = WhySamples.answerer(BalanceSamples.node(), BgpReport.NONE, List.of());
-    Explanation.Ip answer =
-        new WhyRoute(_ -> state, _ -> Map.of("n3", peer.replace('\'', '"')))
-            .explain(Subject.of("web"))
-            .ips()
-            .getFirst();
-
-    assertThat(answer.sentences())
-        .contains(
-            "n1 divides the new flows to 10.0.0.80 (web): n1 25%, n2 75%.",
-            "n1 divides the new flows to 10.0.0.80 (dns): n2 100%.",
-            "n4 gets no new flows because the probe of the forwarding path has failed.");
-    assertThat(answer.remedies()).contains("n4: Read the problem in starling status on the owner.");
-    assertThat(answer.nodes().getFirst().text())
-        .isEqualTo("a candidate; serves 25% (web) of the new flows");
-  }
-
-  @Test
-  void anotherOwnerSaysWhyItServesAlone() {
-    String peer =
-        "{'services':[{'name':'far'}],'ips':[{'ip':'10.0.0.99','elected':true,'layer2':true,"
-            + "'owner':'n3','answering':true,"
-            + "'balance':{'groups':[{'weights':{'n3':1}}],'alone':'RULES_REFUSED'}}]}";
-
-    assertThat(ask("far", List.of(), Map.of("n3", peer.replace('\'', '"'))).toString())
-        .contains("n3 serves alone because its kernel refuses the rules", "n3: Read the problem");
-  }
-
-  @Test
-  void aPeerGetsTheSharesOnlyIfTheyAreInForceAndFit() {
-    Map<String, Integer> many = new HashMap<>();
-    IntStream.range(0, 2_000).forEach(i -> many.put("node-" + i, 1));
-
-    assertThat(answerToPeer("web", "10.0.0.80", Map.of("n2", 1))).contains("\"balance\"");
-    assertThat(answerToPeer("web", "10.0.0.80", many)).doesNotContain("\"balance\"");
-    assertThat(answerToPeer("mail", "10.0.0.81", Map.of("n2", 1))).doesNotContain("\"balance\"");
-  }
-
-  private static String answerToPeer(String service, String ip, Map<String, Integer> weights) {
-    var shares = BalanceSamples.of(service, weights, Map.of(), null);
-    NodeStatus status = BalanceSamples.status(Map.of(ServiceIp.of(ip), shares));
-    Answerer state = WhySamples.answerer(status, BgpReport.NONE, List.of());
-    return Json.text(state.answer(Subject.of(service), false));
   }
 
   @Test

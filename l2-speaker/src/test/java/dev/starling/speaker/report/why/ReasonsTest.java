@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.why;
 
+import static dev.starling.speaker.report.why.WhySamples.assertExplained;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Silence;
-import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.election.Exclusion;
 import dev.starling.ipam.model.AssignmentFinding;
@@ -11,7 +11,6 @@ import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.plan.Absence;
 import dev.starling.status.StatusFeatures;
-import dev.starling.status.balance.BalanceReasons;
 import dev.starling.status.why.ElectionReasons;
 import dev.starling.status.why.KubernetesReasons;
 import dev.starling.status.why.Reason;
@@ -83,13 +82,6 @@ class ReasonsTest {
   }
 
   @Test
-  void everyMissingShareIsExplained() {
-    assertExplained(
-        Stream.of(BalanceStatus.LeftOut.values()).map(Enum::name), BalanceReasons::leftOut);
-    assertExplained(Stream.of(BalanceStatus.Alone.values()).map(Enum::name), BalanceReasons::alone);
-  }
-
-  @Test
   void aCodeOfANewerReleaseIsNamed() {
     assertThat(RouteReasons.withheld("later").clause()).isEqualTo("the reason is later");
   }
@@ -98,19 +90,5 @@ class ReasonsTest {
   private static Stream<String> literals(String file, String pattern) throws IOException {
     String source = Files.readString(Path.of("..", file));
     return Pattern.compile(pattern).matcher(source).results().map(match -> match.group(1));
-  }
-
-  private static void assertExplained(Stream<String> codes, Function<String, Reason> explain) {
-    assertThat(codes)
-        .isNotEmpty()
-        .allSatisfy(
-            code -> {
-              Reason reason = explain.apply(code);
-              assertThat(reason.kind()).as(code).isNotEqualTo(Reason.Kind.UNKNOWN);
-              assertThat(reason.clause()).as(code).matches("[a-z].*[^.]");
-              assertThat(reason.remedy())
-                  .as(code)
-                  .matches(reason.kind() == Reason.Kind.HARMLESS ? "" : "[A-Z].*\\.");
-            });
   }
 }

@@ -1,5 +1,7 @@
 package dev.starling.speaker.report.why;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.pipeline.ClusterService;
@@ -8,10 +10,14 @@ import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.why.Explanation;
+import dev.starling.status.why.Reason;
 import dev.starling.status.why.Subject;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The route of n1, which owns web and has no candidate for mail. The member n3 never answers. */
 public final class WhySamples {
@@ -44,6 +50,34 @@ public final class WhySamples {
     var catalog = new Catalog(services, List.of("eth0"), BgpReport.NONE, List.of());
     return new WhyRoute(_ -> new Answerer(status, null, catalog), _ -> Map.of())
         .explain(Subject.of(ip.text()));
+  }
+
+  /** Explains a subject from n1's state and the peers' answers, in which ' stands for ". */
+  public static Explanation why(String subject, Answerer state, Map<String, String> peers) {
+    Map<String, String> answers = new HashMap<>();
+    peers.forEach((node, json) -> answers.put(node, json.replace('\'', '"')));
+    return new WhyRoute(_ -> state, _ -> answers).explain(Subject.of(subject));
+  }
+
+  /** Returns the JSON that n1 sends to a peer that asks. */
+  public static String answerToPeer(String subject, NodeStatus status) {
+    Answerer state = answerer(status, BgpReport.NONE, List.of());
+    return new WhyRoute(_ -> state, _ -> Map.of()).answerPeer(subject);
+  }
+
+  /** Asserts that each code has a clause and a remedy in the usual form. */
+  public static void assertExplained(Stream<String> codes, Function<String, Reason> explain) {
+    assertThat(codes)
+        .isNotEmpty()
+        .allSatisfy(
+            code -> {
+              Reason reason = explain.apply(code);
+              assertThat(reason.kind()).as(code).isNotEqualTo(Reason.Kind.UNKNOWN);
+              assertThat(reason.clause()).as(code).matches("[a-z].*[^.]");
+              assertThat(reason.remedy())
+                  .as(code)
+                  .matches(reason.kind() == Reason.Kind.HARMLESS ? "" : "[A-Z].*\\.");
+            });
   }
 
   private static ServicePlan service(String name, String ip) {

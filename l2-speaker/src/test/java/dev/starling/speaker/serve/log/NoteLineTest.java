@@ -8,7 +8,7 @@ import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.balance.buckets.SharesChanged;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.app.SpeakerFeatures;
-import dev.starling.speaker.report.node.BalanceSamples;
+import dev.starling.speaker.feature.balance.BalanceSamples;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

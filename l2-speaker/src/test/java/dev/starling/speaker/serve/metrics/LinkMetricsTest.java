@@ -9,6 +9,7 @@ import dev.starling.core.SpeakerStatus.LinkStatus;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.report.node.StatusAssembler;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,8 @@ class LinkMetricsTest {
                   0,
                   0,
                   subnets,
-                  FeatureValues.NONE));
+                  FeatureValues.NONE),
+          SpeakerFeatures.metrics());
 
   @Test
   void aVanishedInterfaceLosesItsGaugesAndCounters() {

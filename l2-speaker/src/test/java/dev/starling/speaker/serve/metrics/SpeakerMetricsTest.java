@@ -15,9 +15,10 @@ import dev.starling.settings.PageTable;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.app.SpeakerFeatures;
 import dev.starling.speaker.apps.hooks.ApplicationSamples;
+import dev.starling.speaker.feature.balance.BalanceSamples;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
-import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.serve.metrics.EdgeCounters.Count;
@@ -51,7 +52,8 @@ class SpeakerMetricsTest {
   private final AtomicLong sent = new AtomicLong(12);
   private final StatusAssembler status =
       new StatusAssembler(Samples.status()).membership(group(List.of("k1")));
-  private final SpeakerMetrics metrics = new SpeakerMetrics(status::build, this::counters);
+  private final SpeakerMetrics metrics =
+      new SpeakerMetrics(status::build, this::counters, SpeakerFeatures.metrics());
 
   private EdgeCounters counters() {
     return new EdgeCounters(
@@ -155,10 +157,11 @@ class SpeakerMetricsTest {
         .filter(Matcher::matches)
         .forEach(type -> types.put(type.group(1), type.group(2)));
     SortedMap<String, String> table = new TreeMap<>();
-    Metrics.ALL.forEach(
-        metric -> table.put(metric.title(), metric.type().name().toLowerCase(Locale.ROOT)));
+    Metrics.all(SpeakerFeatures.metrics())
+        .forEach(
+            metric -> table.put(metric.title(), metric.type().name().toLowerCase(Locale.ROOT)));
     assertThat(types).isEqualTo(table);
-    for (Metric metric : Metrics.ALL) {
+    for (Metric metric : Metrics.all(SpeakerFeatures.metrics())) {
       assertThat(labelsOf(metric, scraped))
           .as(metric.title())
           .isEqualTo(new TreeSet<>(metric.labels()));
@@ -236,7 +239,10 @@ class SpeakerMetricsTest {
             web.links(),
             web.sinceMillis()));
     var silent = new StatusAssembler(Samples.status().with(ips));
-    assertThat(new SpeakerMetrics(silent::build, this::counters).scrape().lines())
+    assertThat(
+            new SpeakerMetrics(silent::build, this::counters, SpeakerFeatures.metrics())
+                .scrape()
+                .lines())
         .contains(
             "starling_owned_ips 1.0",
             "starling_unowned_ips{reason=\"ip_of_gateway\"} 0.0",
@@ -388,7 +394,7 @@ class SpeakerMetricsTest {
   void thePageHasTheTable() throws IOException {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("Metric", "Labels", "Meaning"));
-    for (Metric metric : Metrics.ALL) {
+    for (Metric metric : Metrics.all(SpeakerFeatures.metrics())) {
       String kind = metric.type().name().toLowerCase(Locale.ROOT);
       assertThat(kind.equals("counter"))
           .as("the page says that only counters end in _total: %s", metric.title())

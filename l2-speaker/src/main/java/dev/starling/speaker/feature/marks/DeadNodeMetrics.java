@@ -1,14 +1,17 @@
-package dev.starling.speaker.serve.metrics;
+package dev.starling.speaker.feature.marks;
 
 import dev.starling.kube.deadnode.marks.rules.Guard;
 import dev.starling.kube.deadnode.marks.rules.MarkerStatus;
 import dev.starling.kube.deadnode.marks.rules.WriteResult;
+import dev.starling.speaker.serve.metrics.FeatureMetrics;
+import dev.starling.speaker.serve.metrics.Metric;
+import dev.starling.speaker.serve.metrics.MetricTable;
+import dev.starling.speaker.serve.metrics.Sample;
 import java.util.EnumSet;
-import org.jspecify.annotations.Nullable;
 
 /** The metrics of {@code kubernetes.deadNodes}. A speaker that ignores dead nodes has none. */
-final class DeadNodeMetrics {
-  static final MetricTable TABLE = new MetricTable();
+final class DeadNodeMetrics implements FeatureMetrics {
+  private static final MetricTable TABLE = new MetricTable();
 
   private static final Metric WRITES =
       TABLE.counter(
@@ -34,9 +37,14 @@ final class DeadNodeMetrics {
           "The same while that node's speaker is a member again, and 0 before.",
           "peer");
 
-  private DeadNodeMetrics() {}
+  @Override
+  public MetricTable table() {
+    return TABLE;
+  }
 
-  static void sample(@Nullable MarkerStatus status, Sample sample) {
+  @Override
+  public void sample(Readings readings, Sample sample) {
+    MarkerStatus status = readings.counters().get(MarkerStatus.class);
     if (status == null) {
       return;
     }

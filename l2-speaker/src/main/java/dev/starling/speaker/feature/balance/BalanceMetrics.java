@@ -1,6 +1,11 @@
-package dev.starling.speaker.serve.metrics;
+package dev.starling.speaker.feature.balance;
 
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.speaker.serve.metrics.FeatureMetrics;
+import dev.starling.speaker.serve.metrics.Metric;
+import dev.starling.speaker.serve.metrics.MetricTable;
+import dev.starling.speaker.serve.metrics.Sample;
+import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.node.NodeStatus;
@@ -11,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /** The metrics of the setting {@code balance}. Without it they have no series. */
-final class BalanceMetrics {
-  static final MetricTable TABLE = new MetricTable();
+final class BalanceMetrics implements FeatureMetrics {
+  private static final MetricTable TABLE = new MetricTable();
   private static final Metric SHARE =
       TABLE.gauge(
           "starling_balance_share",
@@ -33,14 +38,18 @@ final class BalanceMetrics {
           "Balanced IPs that this node owns or routes, and serves alone.",
           "reason");
 
-  private BalanceMetrics() {}
+  @Override
+  public MetricTable table() {
+    return TABLE;
+  }
 
-  /** {@code owned} are the IPs that this node owns. */
-  static void sample(NodeStatus status, Set<String> owned, Sample sample) {
+  @Override
+  public void sample(Readings readings, Sample sample) {
+    NodeStatus status = readings.status();
     if (BalanceFields.in(status).isEmpty()) {
       return;
     }
-    Set<String> received = new HashSet<>(owned);
+    Set<String> received = new HashSet<>(readings.owned());
     status.routes().stream()
         .filter(RoutingStatus.Route::delivered)
         .forEach(route -> received.add(route.ip()));

@@ -1,4 +1,4 @@
-package dev.starling.speaker.report.node;
+package dev.starling.speaker.feature.balance;
 
 import dev.starling.core.absence.stall.StallStatus;
 import dev.starling.core.connections.balance.buckets.Balance;
@@ -13,6 +13,9 @@ import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.app.SpeakerFeatures;
+import dev.starling.speaker.report.node.NodeSamples;
+import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.status.node.NodeStatus;
 import java.time.Instant;
@@ -49,7 +52,9 @@ public final class BalanceSamples {
   }
 
   public static String metrics(NodeStatus status) {
-    return new SpeakerMetrics(() -> status, () -> NodeSamples.counters(null)).scrape();
+    return new SpeakerMetrics(
+            () -> status, () -> NodeSamples.counters(null), SpeakerFeatures.metrics())
+        .scrape();
   }
 
   /** Returns the status of an IP with one service on all ports. */
