@@ -261,8 +261,9 @@ class ParsersTest {
           Map.entry("dev.starling.kube.pod.termination.TerminationQuery", "hands over to JsonTree"),
           Map.entry(SPEAKER + "jvm.BatchSocket", "reads the kernel's fixed message headers"),
           Map.entry(SPEAKER + "jvm.SocketCalls", "reads the kernel's fixed socket address"),
-          Map.entry("dev.starling.kube.model.BalanceFacts", "splits the words that it has joined"),
-          Map.entry("dev.starling.kube.model.KubeService", "at most five digits, by a pattern"),
+          Map.entry(
+              "dev.starling.kube.watch.cache.codec.StoredServices",
+              "splits the words that it has joined"),
           Map.entry("dev.starling.kube.plan.PingPlan", "three digits by a pattern, and ServiceIp"),
           Map.entry("dev.starling.kube.pipeline.ProxyChecks", "makes a URI of a node's address"),
           Map.entry("dev.starling.cli.status.StatusView", "splits a message into words"),

@@ -4,7 +4,6 @@ import dev.starling.ipam.syntax.Copies;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param labels all labels, because an advertisement may select by any
  * @param annotations at least those that {@link ModelRules} names
  * @param ingress {@code status.loadBalancer.ingress[*].ip}; an empty string for a missing IP
+ * @param healthCheckPort the port on which the service proxy reports a node's Pods; 0 without one
  */
 public record KubeService(
     ObjectName name,
@@ -26,17 +26,12 @@ public record KubeService(
     @Nullable String externalTrafficPolicy,
     SortedMap<String, String> labels,
     SortedMap<String, String> annotations,
-    List<String> ingress) {
+    List<String> ingress,
+    ServiceTraffic traffic,
+    int healthCheckPort,
+    ServicePods pods) {
   private static final String LOAD_BALANCER = "LoadBalancer";
   private static final String LOCAL = "Local";
-
-  /**
-   * The key of {@code spec.healthCheckNodePort} among the annotations, where cache files store it.
-   * No object of the API can have a key with a space.
-   */
-  public static final String HEALTH_CHECK_PORT = "health check port";
-
-  private static final String ON_HOSTS = "endpoints on hosts";
 
   /** Oldest first, then by UID. The older Service wins a conflict. */
   public static final Comparator<KubeService> BY_AGE =
@@ -50,27 +45,46 @@ public record KubeService(
     ingress = List.copyOf(ingress);
   }
 
-  /** Returns the port on which the service proxy reports a node's Pods; 0 without one. */
-  public int healthCheckPort() {
-    String text = annotations.getOrDefault(HEALTH_CHECK_PORT, "");
-    int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
-    return port <= 65_535 ? port : 0;
+  /** Creates a Service with only the fields that announcing needs. */
+  public KubeService(
+      ObjectName name,
+      String uid,
+      String created,
+      String type,
+      @Nullable String loadBalancerClass,
+      @Nullable String externalTrafficPolicy,
+      SortedMap<String, String> labels,
+      SortedMap<String, String> annotations,
+      List<String> ingress) {
+    this(
+        name,
+        uid,
+        created,
+        type,
+        loadBalancerClass,
+        externalTrafficPolicy,
+        labels,
+        annotations,
+        ingress,
+        ServiceTraffic.NONE,
+        0,
+        ServicePods.USUAL);
   }
 
-  /** Whether the endpoints have the addresses of nodes, or are outside the cluster. */
-  public boolean hasEndpointsOnHosts() {
-    return annotations.containsKey(ON_HOSTS);
-  }
-
-  public KubeService withEndpointsOnHosts() {
-    return withAnnotation(ON_HOSTS, "true");
-  }
-
-  KubeService withAnnotation(String key, String value) {
-    SortedMap<String, String> all = new TreeMap<>(annotations);
-    all.put(key, value);
+  public KubeService withPods(ServicePods next) {
     return new KubeService(
-        name, uid, created, type, loadBalancerClass, externalTrafficPolicy, labels, all, ingress);
+        name,
+        uid,
+        created,
+        type,
+        loadBalancerClass,
+        externalTrafficPolicy,
+        labels,
+        annotations,
+        ingress,
+        traffic,
+        healthCheckPort,
+        next);
   }
 
   public boolean isLoadBalancer() {

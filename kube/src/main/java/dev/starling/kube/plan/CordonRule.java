@@ -3,8 +3,8 @@ package dev.starling.kube.plan;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.Admitted;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ServiceTraffic;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class CordonRule {
           }
         });
     for (Admitted each : services) {
-      boolean affinity = each.service().annotations().containsKey(BalanceFacts.AFFINITY);
+      boolean affinity = each.service().traffic().clientAffinity();
       if (affinity || !(drained || hasOnlyTcp(each.service()))) {
         each.ips().forEach(leaving::remove);
       }
@@ -50,7 +50,7 @@ public final class CordonRule {
 
   /** A Service with only SCTP ports lists none here. */
   private static boolean hasOnlyTcp(KubeService service) {
-    List<BalanceFacts.Port> ports = BalanceFacts.ports(service);
-    return !ports.isEmpty() && ports.stream().noneMatch(BalanceFacts.Port::udp);
+    List<ServiceTraffic.Port> ports = service.traffic().ports();
+    return !ports.isEmpty() && ports.stream().noneMatch(ServiceTraffic.Port::udp);
   }
 }

@@ -5,7 +5,6 @@ import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.kube.model.Admitted;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.Endpoints;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ModelRules;
@@ -76,9 +75,9 @@ public record PingPlan(Map<ServiceIp, Set<Subnet>> sources, List<ObjectName> bey
   }
 
   private static List<String> rangesOf(KubeService service) {
-    Map<String, String> facts = service.annotations();
-    String annotation = facts.getOrDefault(ModelRules.SOURCE_RANGES_ANNOTATION, "");
-    String text = facts.getOrDefault(BalanceFacts.SOURCE_RANGES, annotation);
+    List<String> ranges = service.traffic().sourceRanges();
+    String annotation = service.annotations().getOrDefault(ModelRules.SOURCE_RANGES_ANNOTATION, "");
+    String text = ranges.isEmpty() ? annotation : String.join(",", ranges);
     return text.isBlank() ? List.of() : List.of(text.split(",", RANGES_MAX + 1));
   }
 

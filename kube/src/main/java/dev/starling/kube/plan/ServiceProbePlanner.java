@@ -7,9 +7,9 @@ import dev.starling.core.health.serviceprobe.ServiceProbePlan.Pods;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.Admitted;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.Endpoints;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,16 +41,16 @@ public final class ServiceProbePlanner {
       each.ips().forEach(ip -> plan.assigned().merge(ip, pods, Pods::and));
       Set<String> nodes = service.isLocal() ? endpoints.nodesOf(service.name()) : null;
       int port =
-          BalanceFacts.ports(service).stream()
+          service.traffic().ports().stream()
               .filter(it -> !it.udp())
-              .mapToInt(BalanceFacts.Port::number)
+              .mapToInt(ServiceTraffic.Port::number)
               .findFirst()
               .orElse(0);
       if (port != 0
           && endpoints.areServable(service.name())
           && (nodes == null || nodes.contains(self))) {
         // With affinity, all probes may reach one Pod on this node.
-        boolean sticks = pods.local() && service.annotations().containsKey(BalanceFacts.AFFINITY);
+        boolean sticks = pods.local() && service.traffic().clientAffinity();
         var target =
             new ServiceProbePlan.Target(
                 service.name().toString(),
@@ -67,7 +67,7 @@ public final class ServiceProbePlanner {
   }
 
   private static Pods podsOf(KubeService service, Endpoints endpoints, String self) {
-    if (service.hasEndpointsOnHosts()) {
+    if (service.pods().onHosts()) {
       return Pods.ON_HOSTS;
     }
     if (service.isLocal()) {
@@ -82,7 +82,6 @@ public final class ServiceProbePlanner {
 
   /** Whether the Service treats clients by source address, so that probes are not comparable. */
   private static boolean dependsOnSource(KubeService service) {
-    return service.annotations().containsKey(BalanceFacts.SOURCE_RANGES)
-        || service.annotations().containsKey(BalanceFacts.AFFINITY);
+    return !service.traffic().sourceRanges().isEmpty() || service.traffic().clientAffinity();
   }
 }

@@ -335,7 +335,8 @@ public final class KubeSource implements AutoCloseable {
           if (service != null) {
             endpoints.add(slice.endpoints());
             if (slice.isOnHosts(allNodes)) {
-              allServices.put(service.name(), service.withEndpointsOnHosts());
+              allServices.put(
+                  service.name(), service.withPods(service.pods().withEndpointsOnHosts()));
             }
             if (CountedSlice.needsCounts(service)) {
               counted.computeIfAbsent(service.name(), _ -> new ArrayList<>()).add(slice);

@@ -1,6 +1,7 @@
 package dev.starling.kube.pipeline;
 
 import static dev.starling.kube.pipeline.Snapshots.annotated;
+import static dev.starling.kube.pipeline.Snapshots.serving;
 import static dev.starling.kube.pipeline.Snapshots.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
@@ -17,10 +18,12 @@ import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.CapturedLog;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
+import dev.starling.kube.model.ServiceTraffic.Port;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.model.bgp.BgpObjects;
@@ -55,6 +58,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterPlannerTest {
+  private static final Port HTTPS = new Port(/* udp= */ false, 443);
+  private static final ServiceTraffic STICKY =
+      new ServiceTraffic(List.of(HTTPS), /* clientAffinity= */ true, List.of());
   private static final String POOLS =
       """
       keyFile: key
@@ -449,12 +455,18 @@ class ClusterPlannerTest {
 
   @Test
   void aServiceIsProbedAtItsFirstTcpPortUnlessTheSourceMattersOrProbesAreOff() {
-    planner.accept(annotated(BalanceFacts.PORTS, "udp/53 tcp/443 tcp/80"));
+    planner.accept(
+        serving(
+            "Cluster",
+            new ServiceTraffic(
+                List.of(new Port(true, 53), HTTPS, new Port(false, 80)), false, List.of()),
+            ServicePods.USUAL));
     var port = new ServicePort(ServiceIp.of("192.0.2.130"), 443);
     assertThat(changes.getLast().probes().targets())
         .isEqualTo(Map.of(port, target(null, ServiceProbePlan.Pods.LOCAL)));
-    for (String fact : List.of(BalanceFacts.SOURCE_RANGES, BalanceFacts.AFFINITY)) {
-      planner.accept(annotated("Cluster", Map.of(BalanceFacts.PORTS, "tcp/443", fact, "set")));
+    var restricted = new ServiceTraffic(List.of(HTTPS), false, List.of("10.0.0.0/8"));
+    for (ServiceTraffic traffic : List.of(restricted, STICKY)) {
+      planner.accept(serving("Cluster", traffic, ServicePods.USUAL));
       assertThat(changes.getLast().probes().targets())
           .isEqualTo(Map.of(port, target(Set.of(), ServiceProbePlan.Pods.LOCAL)));
     }
@@ -465,8 +477,7 @@ class ClusterPlannerTest {
   @Test
   void probesThatMayStickToALocalPodShowNothingAboutOtherNodes() {
     var ip = ServiceIp.of("192.0.2.130");
-    Snapshot web =
-        annotated("Cluster", Map.of(BalanceFacts.PORTS, "tcp/443", BalanceFacts.AFFINITY, "set"));
+    Snapshot web = serving("Cluster", STICKY, ServicePods.USUAL);
     var pods =
         new KubeEndpoints(
             web.services().firstKey(),

@@ -4,6 +4,8 @@ import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import java.util.ArrayList;
@@ -34,6 +36,31 @@ public final class Snapshots {
             web.labels(),
             new TreeMap<>(annotations),
             web.ingress());
+    return new Snapshot(
+        Snapshot.byName(List.of(changed), KubeService::name),
+        plain.endpoints(),
+        plain.nodes(),
+        plain.speakers(),
+        null);
+  }
+
+  public static Snapshot serving(String policy, ServiceTraffic traffic, ServicePods pods) {
+    Snapshot plain = annotated(policy, Map.of());
+    KubeService web = plain.services().firstEntry().getValue();
+    var changed =
+        new KubeService(
+            web.name(),
+            web.uid(),
+            "",
+            web.type(),
+            null,
+            policy,
+            web.labels(),
+            web.annotations(),
+            web.ingress(),
+            traffic,
+            0,
+            pods);
     return new Snapshot(
         Snapshot.byName(List.of(changed), KubeService::name),
         plain.endpoints(),

@@ -16,6 +16,8 @@ import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.plan.ProxyWaits.Answer;
@@ -196,7 +198,10 @@ class DemotionPlannerTest {
         null,
         policy,
         new TreeMap<>(),
-        new TreeMap<>(Map.of(KubeService.HEALTH_CHECK_PORT, String.valueOf(PORT))),
-        List.of(ips).stream().map(ServiceIp::text).toList());
+        new TreeMap<>(),
+        List.of(ips).stream().map(ServiceIp::text).toList(),
+        ServiceTraffic.NONE,
+        PORT,
+        ServicePods.USUAL);
   }
 }

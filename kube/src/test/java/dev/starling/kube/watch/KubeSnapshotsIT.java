@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.kube.FakeApi;
 import dev.starling.kube.client.ApiConnection;
 import dev.starling.kube.client.KubeAccess;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.watch.store.NamespaceQuotas;
@@ -173,7 +172,7 @@ class KubeSnapshotsIT {
 
     server.event(SLICES, "MODIFIED", sliceWithPods(2));
     await().until(() -> snapshots.size() == 2);
-    assertThat(BalanceFacts.pods(snapshots.getLast().services().firstEntry().getValue(), false))
+    assertThat(snapshots.getLast().services().firstEntry().getValue().pods().readyIpv4())
         .isEqualTo(Map.of("n1", 2));
   }
 

@@ -3,11 +3,11 @@ package dev.starling.kube.plan.balance;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.plan.AnnotationValues;
@@ -91,7 +91,7 @@ final class BalancePlanner implements ConnectionPlanner.Extension {
       if (!Objects.requireNonNullElse(asked, byDefault && service.isLocal())) {
         continue;
       }
-      List<BalanceFacts.Port> all = BalanceFacts.ports(service);
+      List<ServiceTraffic.Port> all = service.traffic().ports();
       String refusal = obstacle != null ? obstacle : refusalOf(all, taken);
       if (refusal == null) {
         List<Balance.Port> ports =
@@ -106,19 +106,19 @@ final class BalancePlanner implements ConnectionPlanner.Extension {
 
   /** Returns why the ports cannot be balanced, or null. An empty group would match all ports. */
   private static @Nullable String refusalOf(
-      List<BalanceFacts.Port> ports, Set<Balance.Port> taken) {
+      List<ServiceTraffic.Port> ports, Set<Balance.Port> taken) {
     if (ports.isEmpty()) {
       return "the Service has no TCP or UDP port";
     }
-    if (ports.size() > BalanceFacts.PORTS_MAX) {
-      return "the Service has more than " + BalanceFacts.PORTS_MAX + " ports";
+    if (ports.size() > ServiceTraffic.PORTS_MAX) {
+      return "the Service has more than " + ServiceTraffic.PORTS_MAX + " ports";
     }
     return ports.stream().map(BalancePlanner::port).allMatch(taken::contains)
         ? "an older Service with its IP has the same ports"
         : null;
   }
 
-  private static Balance.Port port(BalanceFacts.Port port) {
+  private static Balance.Port port(ServiceTraffic.Port port) {
     return new Balance.Port(port.udp(), port.number());
   }
 
@@ -147,10 +147,11 @@ final class BalancePlanner implements ConnectionPlanner.Extension {
   }
 
   private Map<String, Integer> readyPods(KubeService service, ServiceIp ip) {
-    Map<String, Integer> counted = BalanceFacts.pods(service, ip.isIpv6());
+    Map<String, Integer> counted = service.pods().ready(ip.isIpv6());
     if (counted != null) {
-      counted.replaceAll((_, pods) -> Math.min(pods, Balance.WEIGHT_MAX));
-      return counted;
+      Map<String, Integer> weights = new TreeMap<>(counted);
+      weights.replaceAll((_, pods) -> Math.min(pods, Balance.WEIGHT_MAX));
+      return weights;
     }
     Map<String, Integer> oneEach = new TreeMap<>();
     for (KubeEndpoints slice : slices.getOrDefault(service.name(), List.of())) {
@@ -164,7 +165,7 @@ final class BalancePlanner implements ConnectionPlanner.Extension {
   }
 
   private static boolean isByClient(KubeService service, AnnotationValues values) {
-    boolean affinity = service.annotations().containsKey(BalanceFacts.AFFINITY);
+    boolean affinity = service.traffic().clientAffinity();
     Boolean asked = values.of(service, HASH, BalanceSettings::parseHashesClient);
     if (affinity && Boolean.FALSE.equals(asked)) {
       values.ignore(service, HASH, "sessionAffinity: ClientIP needs the hash client");

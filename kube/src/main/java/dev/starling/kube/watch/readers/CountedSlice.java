@@ -3,7 +3,6 @@ package dev.starling.kube.watch.readers;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.client.json.Interner;
 import dev.starling.kube.client.json.Weight;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.kube.model.KubeNode;
@@ -120,7 +119,7 @@ public final class CountedSlice {
 
   /** Whether the weights of the Service would follow its Pods if it were balanced. */
   public static boolean needsCounts(KubeService service) {
-    return service.isLocal() && service.annotations().containsKey(BalanceFacts.PORTS);
+    return service.isLocal() && !service.traffic().ports().isEmpty();
   }
 
   /**
@@ -140,7 +139,10 @@ public final class CountedSlice {
     for (boolean ipv6 :
         service.ingress().stream().map(it -> it.contains(":")).distinct().toList()) {
       SortedMap<String, Integer> counts = count(slices, ipv6);
-      counted = counts.equals(oneEach) ? counted : BalanceFacts.withPods(counted, ipv6, counts);
+      counted =
+          counts.equals(oneEach)
+              ? counted
+              : counted.withPods(counted.pods().withReady(ipv6, counts));
     }
     return counted;
   }

@@ -7,14 +7,12 @@ import dev.starling.kube.client.json.Metadata;
 import dev.starling.kube.client.json.MetadataReader;
 import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.client.json.Weight;
-import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeService;
-import dev.starling.kube.model.ModelRules;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -28,10 +26,12 @@ import tools.jackson.core.JsonParser;
  * that changes its type leaves it. {@code ServiceReaderTest} shows what is kept. For one thread.
  */
 public final class ServiceReader implements ObjectReader<KubeService> {
-  private static final int PORT_DIGITS = 5;
   private static final int PORT_MAX = 65_535;
+  private static final long FIELDS_BYTES = 40;
+  private static final long TRAFFIC_BYTES = 48;
+  private static final long PORT_BYTES = 28;
 
-  private final Predicate<String> annotationWanted;
+  private final Interner<ServiceTraffic> sharedTraffic = new Interner<>();
   private final Interner<String> shared = new Interner<>();
   private final Binder<Service> binder;
 
@@ -49,10 +49,12 @@ public final class ServiceReader implements ObjectReader<KubeService> {
   /** A port without a protocol is one of TCP. */
   private record Port(@Nullable String protocol, int port) {
     /** Returns null unless the port is one of TCP or UDP. */
-    BalanceFacts.@Nullable Port kept() {
+    ServiceTraffic.@Nullable Port kept() {
       boolean udp = "UDP".equals(protocol);
       boolean tcp = protocol == null || protocol.equals("TCP");
-      return (udp || tcp) && port > 0 && port <= PORT_MAX ? new BalanceFacts.Port(udp, port) : null;
+      return (udp || tcp) && port > 0 && port <= PORT_MAX
+          ? new ServiceTraffic.Port(udp, port)
+          : null;
     }
   }
 
@@ -65,7 +67,6 @@ public final class ServiceReader implements ObjectReader<KubeService> {
 
   /** A reader that keeps the annotations whose name is wanted. */
   public ServiceReader(Predicate<String> annotationWanted) {
-    this.annotationWanted = annotationWanted;
     binder = MetadataReader.whole(annotationWanted, shared).binder(Service.class);
   }
 
@@ -77,13 +78,8 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     if (!spec.type.equals("LoadBalancer")) {
       return metadata.with(null);
     }
-    SortedMap<String, String> facts = balanceFacts(spec);
-    SortedMap<String, String> annotations = new TreeMap<>(metadata.annotations());
-    annotations.putAll(facts);
-    Integer healthCheckPort = spec.healthCheckNodePort;
-    if (healthCheckPort != null && healthCheckPort.toString().length() <= PORT_DIGITS) {
-      annotations.put(KubeService.HEALTH_CHECK_PORT, healthCheckPort.toString());
-    }
+    ServiceTraffic traffic = sharedTraffic.one(trafficOf(spec));
+    int healthCheckPort = Objects.requireNonNullElse(spec.healthCheckNodePort, 0);
     List<String> ingress = service.status.loadBalancer.ingress.stream().map(Ingress::ip).toList();
     return metadata.with(
         new KubeService(
@@ -94,32 +90,31 @@ public final class ServiceReader implements ObjectReader<KubeService> {
             spec.loadBalancerClass,
             spec.externalTrafficPolicy,
             metadata.labels(),
-            annotations,
-            ingress),
+            metadata.annotations(),
+            ingress,
+            traffic,
+            healthCheckPort > 0 && healthCheckPort <= PORT_MAX ? healthCheckPort : 0,
+            ServicePods.USUAL),
         metadata.bytes()
-            + Weight.ofShared(facts, shared)
+            + bytesOf(traffic)
             + Weight.of(ingress)
             + (spec.loadBalancerClass == null ? 0 : Weight.of(spec.loadBalancerClass)));
   }
 
-  /** Returns the facts for {@code balance} and the service probes, if the caller plans either. */
-  private SortedMap<String, String> balanceFacts(Spec spec) {
-    SortedMap<String, String> facts = new TreeMap<>();
-    if (!annotationWanted.test(ModelRules.SOURCE_RANGES_ANNOTATION)) {
-      return facts;
+  private static ServiceTraffic trafficOf(Spec spec) {
+    return new ServiceTraffic(
+        spec.ports.stream().map(Port::kept).filter(Objects::nonNull).toList(),
+        /* clientAffinity= */ spec.sessionAffinity.equals("ClientIP"),
+        spec.loadBalancerSourceRanges);
+  }
+
+  /** Only a small instance is free when shared, which bounds the heap that goes uncounted. */
+  private long bytesOf(ServiceTraffic traffic) {
+    if (traffic.equals(ServiceTraffic.NONE)) {
+      return 0;
     }
-    List<BalanceFacts.Port> ports =
-        spec.ports.stream().map(Port::kept).filter(Objects::nonNull).toList();
-    if (!ports.isEmpty()) {
-      facts.put(shared.one(BalanceFacts.PORTS), shared.one(BalanceFacts.portsText(ports)));
-    }
-    if (spec.sessionAffinity.equals("ClientIP")) {
-      facts.put(shared.one(BalanceFacts.AFFINITY), shared.one("ClientIP"));
-    }
-    if (!spec.loadBalancerSourceRanges.isEmpty()) {
-      facts.put(
-          shared.one(BalanceFacts.SOURCE_RANGES), String.join(",", spec.loadBalancerSourceRanges));
-    }
-    return facts;
+    long own =
+        TRAFFIC_BYTES + PORT_BYTES * traffic.ports().size() + Weight.of(traffic.sourceRanges());
+    return FIELDS_BYTES + (own <= Weight.OBJECT && sharedTraffic.isShared(traffic) ? 0 : own);
   }
 }

@@ -1,12 +1,15 @@
 package dev.starling.kube.pipeline.balance;
 
 import static dev.starling.kube.pipeline.Snapshots.annotated;
+import static dev.starling.kube.pipeline.Snapshots.serving;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
 import dev.starling.core.connections.balance.buckets.Balance;
-import dev.starling.kube.model.BalanceFacts;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
+import dev.starling.kube.model.ServiceTraffic.Port;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.pipeline.ClusterPlanner;
 import dev.starling.kube.pipeline.NoRecords;
@@ -65,8 +68,8 @@ class BalancedPlanTest {
   }
 
   private static Snapshot localWithPods(int pods) {
-    return annotated(
-        "Local", Map.of(BalanceFacts.PORTS, "tcp/80", "ready IPv4 Pods", "n1=" + pods));
+    var http = new ServiceTraffic(List.of(new Port(false, 80)), false, List.of());
+    return serving("Local", http, ServicePods.USUAL.withReady(false, Map.of("n1", pods)));
   }
 
   private static SpeakerSettings config(String yaml) {

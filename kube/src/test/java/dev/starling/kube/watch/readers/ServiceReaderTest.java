@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +51,11 @@ class ServiceReaderTest {
                     "Local",
                     new TreeMap<>(Map.of("app", "web", "tier", "front")),
                     new TreeMap<>(Map.of("starling.dev/policy", "unique")),
-                    List.of("192.0.2.10", "", "", "2001:db8::10")),
+                    List.of("192.0.2.10", "", "", "2001:db8::10"),
+                    new ServiceTraffic(
+                        List.of(new ServiceTraffic.Port(false, 80)), false, List.of()),
+                    0,
+                    ServicePods.USUAL),
                 read.bytes(),
                 null));
   }

@@ -43,7 +43,10 @@ final class SnapshotReader {
   void field(String name, JsonParser json) throws IOException {
     switch (name) {
       case SnapshotWriter.SERVICES ->
-          objects(json, new ServiceReader(_ -> true), (key, service) -> services.put(key, service));
+          objects(
+              json,
+              new ServiceReader(_ -> true),
+              (key, service) -> services.put(key, StoredServices.restore(service)));
       case SnapshotWriter.SLICES ->
           objects(json, SliceReader.withUnready(), (_, slice) -> endpoints.add(slice));
       case SnapshotWriter.NODES ->

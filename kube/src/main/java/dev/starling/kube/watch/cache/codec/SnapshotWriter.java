@@ -90,7 +90,8 @@ final class SnapshotWriter {
     json.writeObjectPropertyStart("metadata");
     text("uid", service.uid());
     text("creationTimestamp", service.created());
-    metadataFields(name.namespace(), name.name(), service.labels(), service.annotations());
+    metadataFields(
+        name.namespace(), name.name(), service.labels(), StoredServices.annotationsOf(service));
     json.writeObjectPropertyStart("spec");
     text("type", service.type());
     text("loadBalancerClass", service.loadBalancerClass());
