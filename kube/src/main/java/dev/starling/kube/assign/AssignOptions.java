@@ -29,7 +29,14 @@ public record AssignOptions(
       List<String> loadBalancerClasses,
       boolean events,
       KubeTimes times) {
-    this(node, namespace, metallbNamespace, loadBalancerClasses, events, times, true);
+    this(
+        node,
+        namespace,
+        metallbNamespace,
+        loadBalancerClasses,
+        events,
+        times,
+        /* remembering= */ true);
   }
 
   String metallbPath(String resource) {

@@ -164,7 +164,10 @@ public final class Assigner implements AutoCloseable {
         } catch (RuntimeException e) {
           // Every speaker would meet the same error in turn, so it must not end the process.
           LOG.error("the allocator has failed, and restarts in {} ms", RESTART_MILLIS, e);
-          session.publish(status, "the allocator has failed: " + ApiConnection.reason(e), false);
+          session.publish(
+              status,
+              "the allocator has failed: " + ApiConnection.reason(e),
+              /* metallbRuns= */ false);
         } finally {
           session.close();
         }

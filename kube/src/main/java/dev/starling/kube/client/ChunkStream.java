@@ -92,11 +92,13 @@ final class ChunkStream extends InputStream {
     if (length == 0) {
       return 0;
     }
-    while (!hasUnread()) {
+    dropReadBuffers();
+    while (unread.isEmpty()) {
       if (ended) {
         return -1;
       }
       await();
+      dropReadBuffers();
     }
     ByteBuffer first = unread.getFirst();
     int count = Math.min(length, first.remaining());
@@ -104,11 +106,10 @@ final class ChunkStream extends InputStream {
     return count;
   }
 
-  private boolean hasUnread() {
+  private void dropReadBuffers() {
     while (!unread.isEmpty() && !unread.getFirst().hasRemaining()) {
       unread.removeFirst();
     }
-    return !unread.isEmpty();
   }
 
   private void await() throws IOException {

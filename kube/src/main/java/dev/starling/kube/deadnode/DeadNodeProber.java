@@ -87,7 +87,7 @@ public final class DeadNodeProber {
       }
       for (int poll = 0; poll < POLLS; poll++) {
         ServiceIp reply = waiting.replies().poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        if (reply != null && isConfirmed(reply, waiting)) {
+        if (reply != null && askAgain(reply, waiting)) {
           return new HostProbeResult(tried, Way.NEIGHBOUR);
         }
         // TCP follows a poll later, so that a neighbour's kubelet logs no aborted handshake.
@@ -109,10 +109,11 @@ public final class DeadNodeProber {
   }
 
   /**
-   * Asks again. The reply may be a switch's, to a broadcast of the kernel or of another part of
-   * this speaker, and only the host answers each unicast.
+   * Asks again, and returns whether the host answers. The first reply may be a switch's, to a
+   * broadcast of the kernel or of another part of this speaker, and only the host answers each
+   * unicast.
    */
-  private boolean isConfirmed(ServiceIp ip, Awaited waiting) throws InterruptedException {
+  private boolean askAgain(ServiceIp ip, Awaited waiting) throws InterruptedException {
     waiting.replies().clear();
     return solicit.test(ip.address())
         && waiting.replies().poll(CONFIRM_MILLIS, TimeUnit.MILLISECONDS) != null;

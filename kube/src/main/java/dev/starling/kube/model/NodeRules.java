@@ -20,7 +20,13 @@ public record NodeRules(
     boolean cordoned,
     @Nullable String drainAnnotation) {
   /** As MetalLB does by default. */
-  public static final NodeRules DEFAULTS = new NodeRules(false, false, false, false, null);
+  public static final NodeRules DEFAULTS =
+      new NodeRules(
+          /* ignoreExcludeLabel= */ false,
+          /* notReady= */ false,
+          /* outOfService= */ false,
+          /* cordoned= */ false,
+          null);
 
   private static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";

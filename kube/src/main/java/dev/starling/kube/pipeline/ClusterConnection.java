@@ -185,8 +185,15 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   /** Returns whether MetalLB's speaker may announce by BGP what this speaker does not announce. */
   public boolean mayLeaveBgpToMetalLb() {
     Parts running = parts;
-    return running == null
-        || (running.bgpCheck != null && !running.bgpCheck.findsNone(System.nanoTime()));
+    return running == null || (running.bgpCheck != null && !running.bgpCheck.foundNone());
+  }
+
+  /** Has the answer of {@link #mayLeaveBgpToMetalLb} renewed if it is old. Does not block. */
+  public void refreshBgpCheck() {
+    Parts running = parts;
+    if (running != null && running.bgpCheck != null) {
+      running.bgpCheck.refresh(System.nanoTime());
+    }
   }
 
   /** Returns whether another speaker will follow this one on its node. */

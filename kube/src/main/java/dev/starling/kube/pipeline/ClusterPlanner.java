@@ -351,6 +351,9 @@ public final class ClusterPlanner {
       Map<ServiceIp, ClusterDemotion> demotions = Map.of();
       Map<ServiceIp, ConnectionRule> kept = connections.rules();
       if (proxyChecks != null) {
+        if (evictions != null && kubernetes.nodeStates().cordonedLast() == null) {
+          evictions.update(known.nodes());
+        }
         Predicate<ServiceIp> leaves = leavesCordon(known, result.admitted(), kubernetes);
         demotions = proxyChecks.demotions(known, next, leaves);
         kept = proxyChecks.withholdFlows(known, kept, leaves);
@@ -394,7 +397,7 @@ public final class ClusterPlanner {
     if (set != null) {
       return _ -> set;
     }
-    boolean drained = evictions != null && evictions.isDrained(known.nodes());
+    boolean drained = evictions != null && evictions.isDrained();
     KubeNode own = known.nodes().get(config.node());
     return own != null && own.unschedulable()
         ? CordonRule.leaving(services, connections.rules(), drained)::contains

@@ -42,10 +42,14 @@ public final class EvictionWatch implements AutoCloseable {
     thread = new GuardedExecutor("kube-evictions", fatalErrors);
   }
 
-  /** Takes the Nodes of a new plan, and returns whether this one is being drained. */
-  synchronized boolean isDrained(Map<String, KubeNode> latest) {
+  /** Takes the Nodes of a new plan. */
+  synchronized void update(Map<String, KubeNode> latest) {
     nodes = latest;
     look();
+  }
+
+  /** Whether this node is being drained. */
+  synchronized boolean isDrained() {
     return evictions.isDrained();
   }
 

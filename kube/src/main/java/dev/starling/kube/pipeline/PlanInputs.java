@@ -77,7 +77,7 @@ public record PlanInputs(
         .map(
             it -> {
               String what = it.object().kind() + " " + namespace + "/" + it.object().name();
-              return new Rejection(what, it.reason(), it.text(), true);
+              return new Rejection(what, it.reason(), it.text(), /* fault= */ true);
             })
         .toList();
   }

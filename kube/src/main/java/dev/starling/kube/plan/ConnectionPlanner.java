@@ -61,7 +61,7 @@ public final class ConnectionPlanner {
                       ObjectFault.Kind.SERVICE + " " + it.getKey(),
                       FaultReason.CONNECTIONS.name(),
                       it.getValue().text(),
-                      true))
+                      /* fault= */ true))
           .toList();
     }
   }

@@ -81,11 +81,15 @@ public final class PlacementPlanner {
     List<Unplanned> all = new ArrayList<>();
     for (ObjectFault fault : faults.list()) {
       String text = fault.text().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
-      all.add(new Unplanned(fault.kind() + " " + fault.name(), fault.reason().name(), text, true));
+      all.add(
+          new Unplanned(
+              fault.kind() + " " + fault.name(), fault.reason().name(), text, /* fault= */ true));
     }
     String unknown = unknownNodes(defaults);
     if (!unknown.isEmpty()) {
-      all.add(new Unplanned("setting prefer", FaultReason.PREFER_NODE.name(), unknown, true));
+      all.add(
+          new Unplanned(
+              "setting prefer", FaultReason.PREFER_NODE.name(), unknown, /* fault= */ true));
     }
     return new Result(new PlacementRules(defaults, byName), List.copyOf(all));
   }

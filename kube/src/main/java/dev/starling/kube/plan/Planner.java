@@ -100,7 +100,8 @@ public final class Planner {
       return all;
     }
     String detail = all.size() + " of " + SPEAKERS;
-    unplanned.add(new Unplanned("Pods", Absence.TOO_MANY_SPEAKERS.word(), detail, true));
+    unplanned.add(
+        new Unplanned("Pods", Absence.TOO_MANY_SPEAKERS.word(), detail, /* fault= */ true));
     return all.subList(0, SPEAKERS);
   }
 
@@ -112,7 +113,7 @@ public final class Planner {
         resolution.peers().stream().anyMatch(this::isSelf)
             ? Absence.TOO_MANY_SPEAKERS
             : Absence.NO_POD;
-    unplanned.add(new Unplanned("node " + self.node(), absence.word(), "", true));
+    unplanned.add(new Unplanned("node " + self.node(), absence.word(), "", /* fault= */ true));
     return absence;
   }
 
@@ -131,7 +132,8 @@ public final class Planner {
       if (peer.host(self.ipv6()) != null) {
         others.add(peer);
       } else if (foreign != null) {
-        unplanned.add(new Unplanned("node " + peer.node(), "otherFamily", foreign.text(), true));
+        unplanned.add(
+            new Unplanned("node " + peer.node(), "otherFamily", foreign.text(), /* fault= */ true));
       } else {
         unplanned.add(new Unplanned("node " + peer.node(), "noHostAddress", ""));
       }

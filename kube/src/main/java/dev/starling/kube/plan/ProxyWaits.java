@@ -73,7 +73,7 @@ public final class ProxyWaits {
             waiting.remove(name);
           } else if (before != null) {
             waiting.put(name, before);
-            waits.put(name, new Wait(pods, nowNanos, false));
+            waits.put(name, new Wait(pods, nowNanos, /* answered= */ false));
           }
         });
     waits.keySet().retainAll(waiting.keySet());
@@ -113,7 +113,8 @@ public final class ProxyWaits {
   public boolean answered(int port, Answer answer, long nowNanos) {
     if (answer == Answer.NOT_READY) {
       waits.replaceAll(
-          (_, it) -> it.pods.port == port ? new Wait(it.pods, it.sinceNanos, true) : it);
+          (_, it) ->
+              it.pods.port == port ? new Wait(it.pods, it.sinceNanos, /* answered= */ true) : it);
     }
     waits
         .values()

@@ -34,7 +34,7 @@ public final class ServiceProbePlanner {
         .filter(it -> it.isEligible() || !owned.drain().isEmpty())
         .forEach(it -> announced.addAll(it.ips()));
     var endpoints = new Endpoints(snapshot.endpoints());
-    var plan = new ServiceProbePlan(true, new LinkedHashMap<>(), new HashMap<>());
+    var plan = new ServiceProbePlan(/* enabled= */ true, new LinkedHashMap<>(), new HashMap<>());
     for (Admitted each : services) {
       KubeService service = each.service();
       Pods pods = podsOf(service, endpoints, self);
@@ -55,8 +55,8 @@ public final class ServiceProbePlanner {
             new ServiceProbePlan.Target(
                 service.name().toString(),
                 dependsOnSource(service) ? Set.of() : nodes,
-                false,
-                false,
+                /* checked= */ false,
+                /* guessed= */ false,
                 sticks ? Pods.LOCAL : pods);
         each.ips().stream()
             .filter(announced::contains)

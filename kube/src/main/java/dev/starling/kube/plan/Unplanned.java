@@ -20,7 +20,7 @@ public record Unplanned(String what, String reason, String detail, boolean fault
 
   /** Creates an entry that is not reported as a failure. */
   public Unplanned(String what, String reason, String detail) {
-    this(what, reason, detail, false);
+    this(what, reason, detail, /* fault= */ false);
   }
 
   /** Whether {@code what} names a whole Service. Other names begin with a kind and a space. */

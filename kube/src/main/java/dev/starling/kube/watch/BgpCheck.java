@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns a speaker without BGP once at start-up if MetalLB has BGPAdvertisements. A missing
- * permission or CRD ends the check silently. {@link #findsNone} repeats the check on demand.
+ * permission or CRD ends the check silently. {@link #refresh} repeats the check on demand.
  */
 public final class BgpCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCheck.class);
@@ -41,18 +41,18 @@ public final class BgpCheck implements AutoCloseable {
     thread.start();
   }
 
-  /**
-   * Returns whether the server's last answer showed no BGPAdvertisement. Since one may have been
-   * created, such an answer is renewed in the background, at most every 30 s.
-   */
-  public synchronized boolean findsNone(long nowNanos) {
-    boolean answer = none;
-    if (answer && !closed && nowNanos - nextCheckNanos >= 0 && !thread.isAlive()) {
+  /** Returns whether the server's last answer showed no BGPAdvertisement. */
+  public boolean foundNone() {
+    return none;
+  }
+
+  /** Asks again in the background, at most every 30 s, since one may have been created. */
+  public synchronized void refresh(long nowNanos) {
+    if (none && !closed && nowNanos - nextCheckNanos >= 0 && !thread.isAlive()) {
       nextCheckNanos = nowNanos + RECHECK_NANOS;
       thread = newThread();
       thread.start();
     }
-    return answer;
   }
 
   private Thread newThread() {

@@ -299,10 +299,10 @@ public final class KubeSource implements AutoCloseable {
   private Update next() throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      boolean due = isDue();
+      boolean due = pollChanges();
       while (!due && !statusChanged) {
         changed.await();
-        due = isDue();
+        due = pollChanges();
       }
       var update = new Update(due ? snapshot() : null, kinds(), statusChanged);
       statusChanged = false;
@@ -312,7 +312,8 @@ public final class KubeSource implements AutoCloseable {
     }
   }
 
-  private boolean isDue() {
+  /** Returns whether a store has changed since the last call, once all kinds are listed. */
+  private boolean pollChanges() {
     if (!stores.stream().allMatch(ObjectStore::isListed)) {
       return false;
     }

@@ -210,8 +210,11 @@ public final class Reflector<T> implements Runnable {
       String doubt = sink.doubt(all);
       // A list is a consistent read, so without an outage an older one comes from a proxy's cache.
       boolean restored = wasAway && ObjectSink.OLDER.equals(doubt);
-      if (doubt != null && isDoubtful(times.doubt() / (restored ? RESTORE_DOUBT_DIVISOR : 1))) {
-        return doubted(doubt);
+      if (doubt != null) {
+        beginDoubt();
+        if (isDoubtYoungerThan(times.doubt() / (restored ? RESTORE_DOUBT_DIVISOR : 1))) {
+          return doubted(doubt);
+        }
       }
       unsure = false;
       sink.replaced(all.objects(), all.version());
@@ -245,16 +248,16 @@ public final class Reflector<T> implements Runnable {
     listReason = "";
   }
 
-  /** Whether the responses have been implausible for less than {@code millis}. */
-  private boolean isDoubtful(long millis) {
-    long now = System.nanoTime();
-    Long since = doubtedNanos;
-    if (since == null) {
-      since = now;
-      doubtedNanos = since;
+  /** Records when the responses first looked implausible. */
+  private void beginDoubt() {
+    if (doubtedNanos == null) {
+      doubtedNanos = System.nanoTime();
       backoff.reset();
     }
-    return now - since < millis * NANOS_PER_MILLI;
+  }
+
+  private boolean isDoubtYoungerThan(long millis) {
+    return doubtedNanos != null && System.nanoTime() - doubtedNanos < millis * NANOS_PER_MILLI;
   }
 
   /** Watches until the server ends it, or a list is due. */
@@ -459,7 +462,10 @@ public final class Reflector<T> implements Runnable {
   /** Handles a 404. A resource that existed is dropped only after {@link KubeTimes#doubt}. */
   private long missing() {
     dropVersion("the API server did not know the kind");
-    if (present && isDoubtful(times.doubt())) {
+    if (present) {
+      beginDoubt();
+    }
+    if (present && isDoubtYoungerThan(times.doubt())) {
       if (sink.count() > 0) {
         return doubted("the API server does not know this kind; its CRD may have been deleted");
       }

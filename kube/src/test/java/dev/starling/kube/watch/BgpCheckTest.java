@@ -75,14 +75,17 @@ class BgpCheckTest {
     try (var api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
         var check = new BgpCheck(api, "lb", TIMES)) {
       long now = System.nanoTime();
-      assertThat(check.findsNone(now)).as("before an answer").isFalse();
+      check.refresh(now);
+      assertThat(check.foundNone()).as("before an answer").isFalse();
       check.run();
       items.set("{}");
-      assertThat(check.findsNone(now)).isTrue();
-      while (check.findsNone(now) && !Thread.currentThread().isInterrupted()) {
+      assertThat(check.foundNone()).isTrue();
+      while (check.foundNone() && !Thread.currentThread().isInterrupted()) {
+        check.refresh(now);
         LockSupport.parkNanos(1_000_000);
       }
-      assertThat(check.findsNone(now + 60_000_000_000L)).isFalse();
+      check.refresh(now + 60_000_000_000L);
+      assertThat(check.foundNone()).isFalse();
       assertThat(server.requests(PATH)).hasSize(2);
     }
   }

@@ -123,7 +123,11 @@ public final class Acceptance {
   /** Returns the copy to store, or null if the stored one is current or newer. */
   public @Nullable Accepted unstored(long nowNanos) {
     Configuration own = AcceptedCodec.withoutPasswords(accepted.configuration());
-    if (last == null || own.kinds().isEmpty() || awaitsSettings(own.ownPools(), nowNanos)) {
+    if (last == null || own.kinds().isEmpty()) {
+      return null;
+    }
+    compareSettings(own.ownPools(), nowNanos);
+    if (awaitsSettings(nowNanos)) {
       return null;
     }
     var copy = new Accepted(own, accepted.kept(), accepted.yielded());
@@ -142,18 +146,20 @@ public final class Acceptance {
    * back, the two would overwrite each other, and n2 would not learn of the new range. So n2 leaves
    * the Lease alone for {@link #SETTINGS_LAG}. {@code IpsInUseTest} shows that.
    */
-  private boolean awaitsSettings(List<AdvertisedPool> own, long nowNanos) {
+  private boolean awaitsSettings(long nowNanos) {
+    return supersededNanos != null && nowNanos - supersededNanos < SETTINGS_LAG.toNanos();
+  }
+
+  /** Records since when the stored pools have differed from this speaker's unchanged ones. */
+  private void compareSettings(List<AdvertisedPool> own, long nowNanos) {
     boolean same = stored == null || stored.configuration().ownPools().equals(own);
     if (stored != null && same) {
       storedOwn = own;
     }
     if (same || !own.equals(storedOwn)) {
       supersededNanos = null;
-      return false;
-    }
-    if (supersededNanos == null) {
+    } else if (supersededNanos == null) {
       supersededNanos = nowNanos;
     }
-    return nowNanos - supersededNanos < SETTINGS_LAG.toNanos();
   }
 }

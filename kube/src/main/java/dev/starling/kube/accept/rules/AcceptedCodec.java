@@ -227,7 +227,9 @@ public final class AcceptedCodec {
   private static AdvertisedPool pool(BgpObject entry, boolean inSettings) throws IOException {
     if (!(entry.spec().get(DEFINITION) instanceof String text)) {
       // Release 0.3 stored only the addresses.
-      var own = new OwnPool(entry.name(), texts(entry.spec().get(ADDRESSES)), List.of(), false);
+      var own =
+          new OwnPool(
+              entry.name(), texts(entry.spec().get(ADDRESSES)), List.of(), /* unique= */ false);
       return new AdvertisedPool(
           own.object(ModelRules.DEFAULTS.policyAnnotation()),
           inSettings,

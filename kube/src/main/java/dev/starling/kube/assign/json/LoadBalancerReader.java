@@ -168,7 +168,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
             spec.familyPolicy(),
             Set.copyOf(spec.portTexts()),
             Map.copyOf(spec.localSelector()),
-            true,
+            /* loadBalancer= */ true,
             externalIps),
         ips,
         foreignMark(resource, ips),
@@ -184,7 +184,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
             Service.FamilyPolicy.SINGLE_STACK,
             Set.of(),
             Map.of(),
-            false,
+            /* loadBalancer= */ false,
             externalIps);
     return new Service(
         new ServiceKey(metadata.name().namespace(), metadata.name().name()),

@@ -112,13 +112,27 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
   public static PoolSpec of(AddressPool pool) {
     String text = pool.definition();
     if (text == null) {
-      return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "");
+      return new PoolSpec(
+          pool.name(),
+          "",
+          pool.addresses(),
+          /* autoAssign= */ true,
+          /* avoidBuggyIps= */ false,
+          null,
+          "");
     }
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       return BINDER.read(json).kept();
     } catch (IOException | JacksonException _) {
-      return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "spec");
+      return new PoolSpec(
+          pool.name(),
+          "",
+          pool.addresses(),
+          /* autoAssign= */ true,
+          /* avoidBuggyIps= */ false,
+          null,
+          "spec");
     }
   }
 

@@ -64,7 +64,7 @@ final class Arrival {
   }
 
   /** Takes a Pod that has accepted a probe, and returns whether that releases any. */
-  boolean reached(ServiceIp pod) {
+  boolean recordReached(ServiceIp pod) {
     reached.add(pod.isIpv6());
     return held.keySet().removeIf(it -> it.isIpv6() == pod.isIpv6());
   }

@@ -249,7 +249,7 @@ final class NodePods {
       searches = ofHost ? searches : 0;
     }
     boolean proven = accepted && doubted.remove(probe.pod()) != null;
-    proven |= accepted && !ofHost && arrival.reached(probe.pod());
+    proven |= accepted && !ofHost && arrival.recordReached(probe.pod());
     if (proven || misses > 0) {
       pause.stop();
     }

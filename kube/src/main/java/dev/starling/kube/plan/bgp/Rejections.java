@@ -15,7 +15,7 @@ final class Rejections {
   private final Set<Rejection> all = new LinkedHashSet<>();
 
   void fault(String what, String reason, String detail) {
-    add(what, reason, detail, true);
+    add(what, reason, detail, /* fault= */ true);
   }
 
   /** Adds a name in a list that refers to nothing. The rest of the object applies. */
@@ -27,7 +27,7 @@ final class Rejections {
 
   /** Adds a notice about something that has no effect, which may be intended. */
   void note(String what, String reason, String detail) {
-    add(what, reason, detail, false);
+    add(what, reason, detail, /* fault= */ false);
   }
 
   private void add(String what, String reason, String detail, boolean fault) {

@@ -88,7 +88,8 @@ final class ServiceRoutes {
       long more = service.ips().stream().filter(ip -> !allIps.contains(ip)).count();
       if (allIps.size() + more > Limits.IPS) {
         String word = WithheldReason.TOO_MANY_SERVICES.word();
-        beyondLimit.add(new Unplanned(service.service().name().toString(), word, "", true));
+        beyondLimit.add(
+            new Unplanned(service.service().name().toString(), word, "", /* fault= */ true));
         continue;
       }
       allIps.addAll(service.ips());

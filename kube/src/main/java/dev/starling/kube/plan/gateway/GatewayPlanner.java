@@ -129,6 +129,6 @@ final class GatewayPlanner {
   }
 
   private static Unplanned fault(String object, String text) {
-    return new Unplanned(object, "GATEWAY", text, true);
+    return new Unplanned(object, "GATEWAY", text, /* fault= */ true);
   }
 }

@@ -33,7 +33,8 @@ public record PodSettings(
     SortedSet<String> passwordFiles) {
   /** Those of the generated settings without BGP. */
   public static final PodSettings DEFAULT =
-      new PodSettings(StaticPod.PORT, StaticPod.HTTP_PORT, false, List.of(), new TreeSet<>());
+      new PodSettings(
+          StaticPod.PORT, StaticPod.HTTP_PORT, /* frr= */ false, List.of(), new TreeSet<>());
 
   /** The remedy for {@link #usesAPortOfTheDaemonSet}. */
   public static final String OWN_PORTS =
@@ -121,7 +122,10 @@ public record PodSettings(
     if (config.bgp().enabled()
         && !frr.equals(
             new FrrSettings(
-                FrrSettings.DEFAULT.programs(), StaticPod.FRR_SOCKETS, true, frr.guardTimeout()))) {
+                FrrSettings.DEFAULT.programs(),
+                StaticPod.FRR_SOCKETS,
+                /* external= */ true,
+                frr.guardTimeout()))) {
       return "bgp.frr: the Pod has its own container for FRR; leave it out";
     }
     return passwordFiles(config).stream()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record Termination(boolean restart, boolean uninstalled, String reason) {
   /** Returns a stop. */
   public static Termination stop(String reason) {
-    return new Termination(false, false, reason);
+    return new Termination(/* restart= */ false, /* uninstalled= */ false, reason);
   }
 
   /**
@@ -26,7 +26,9 @@ public record Termination(boolean restart, boolean uninstalled, String reason) {
   static Optional<Termination> of(
       String podUid, JsonTree pod, JsonTree node, @Nullable JsonTree daemonSet) {
     if (daemonSet != null && (uid(daemonSet).isEmpty() || isDeleted(daemonSet))) {
-      return Optional.of(new Termination(false, true, "the DaemonSet is deleted"));
+      return Optional.of(
+          new Termination(
+              /* restart= */ false, /* uninstalled= */ true, "the DaemonSet is deleted"));
     }
     Optional<Termination> stop = causeOfStop(podUid, pod, node).map(Termination::stop);
     return stop.isPresent() || !isDeleted(pod) ? stop : ofDeletion(pod, node, daemonSet);
@@ -63,7 +65,12 @@ public record Termination(boolean restart, boolean uninstalled, String reason) {
     return Optional.of(
         Scheduling.obstacle(template, node)
             .map(Termination::stop)
-            .orElseGet(() -> new Termination(true, false, "the DaemonSet replaces the Pod")));
+            .orElseGet(
+                () ->
+                    new Termination(
+                        /* restart= */ true,
+                        /* uninstalled= */ false,
+                        "the DaemonSet replaces the Pod")));
   }
 
   /** Returns the Pod's reference to its DaemonSet. */

@@ -173,6 +173,7 @@ public final class SecretWatch implements AutoCloseable {
       if (isOld(object)) {
         return;
       }
+      recordVersion(object);
       KeyValue value = object.kept();
       if (generator != null && value != null) {
         seen = null;
@@ -208,6 +209,7 @@ public final class SecretWatch implements AutoCloseable {
     @Override
     public void deleted(ApiObject<KeyValue> object) {
       if (!isOld(object)) {
+        recordVersion(object);
         missing("was deleted");
       }
     }
@@ -215,9 +217,11 @@ public final class SecretWatch implements AutoCloseable {
     /** A watch begins with what its server has in its cache, which may be older than the GET. */
     private boolean isOld(ApiObject<KeyValue> object) {
       long place = ApiObject.placeOf(object.version());
-      boolean old = place != ApiObject.NO_PLACE && place < newest;
-      newest = Math.max(newest, place);
-      return old;
+      return place != ApiObject.NO_PLACE && place < newest;
+    }
+
+    private void recordVersion(ApiObject<KeyValue> object) {
+      newest = Math.max(newest, ApiObject.placeOf(object.version()));
     }
 
     @Override

@@ -83,7 +83,7 @@ final class Orphans {
     Absence absence = absences.get(label);
     if (absence == null && absences.size() < NODES_MAX) {
       long next = Instants.after(nowNanos, FIRST_WAIT_MILLIS);
-      absences.put(label, new Absence(nowNanos, 0, next, false));
+      absences.put(label, new Absence(nowNanos, 0, next, /* deletionSeen= */ false));
     } else if (absence != null && absence.nextNanos() == Instants.NEVER) {
       long wait = Instants.doubled(NEXT_WAIT_MILLIS, absence.sweeps() - 1, WAIT_MILLIS_MAX);
       absences.put(label, absence.next(absence.sweeps(), Instants.after(nowNanos, wait)));
@@ -145,7 +145,8 @@ final class Orphans {
   void deleted(SeenStatus status) {
     unmark(status.uid());
     absences.computeIfPresent(
-        status.nodeLabel(), (_, a) -> new Absence(a.sinceNanos(), a.sweeps(), a.nextNanos(), true));
+        status.nodeLabel(),
+        (_, a) -> new Absence(a.sinceNanos(), a.sweeps(), a.nextNanos(), /* deletionSeen= */ true));
   }
 
   boolean isMarked(SeenStatus status) {

@@ -118,7 +118,7 @@ final class RetryBackoff {
 
   private void block(
       WriteKind kind, long maxMillis, WriteNote note, long nowNanos, List<WriteNote> notes) {
-    Blocked was = blocked.getOrDefault(kind, new Blocked(nowNanos, 0, false));
+    Blocked was = blocked.getOrDefault(kind, new Blocked(nowNanos, 0, /* logged= */ false));
     boolean logNow =
         !was.logged()
             && Instants.millisBetween(was.sinceNanos(), nowNanos) >= BLOCKED_LOG_DELAY_MILLIS;

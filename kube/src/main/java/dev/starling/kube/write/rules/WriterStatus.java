@@ -50,6 +50,6 @@ public record WriterStatus(
   public WriterStatus ended(String why) {
     SortedMap<String, Long> all = new TreeMap<>(attempts);
     all.put("writer/ended", 1L);
-    return new WriterStatus(all, dropped, waiting, true, why, rotation);
+    return new WriterStatus(all, dropped, waiting, /* failing= */ true, why, rotation);
   }
 }

@@ -255,7 +255,11 @@ public final class KubernetesPlanSource implements PlanSource {
         .filter(each -> each.reason().equals(reason))
         .forEach(each -> services.putIfAbsent(each.what(), each.detail()));
     ClusterConnection open = connection;
-    return services.isEmpty() || open == null || open.mayLeaveBgpToMetalLb() ? Map.of() : services;
+    if (services.isEmpty() || open == null) {
+      return Map.of();
+    }
+    open.refreshBgpCheck();
+    return open.mayLeaveBgpToMetalLb() ? Map.of() : services;
   }
 
   @Override
@@ -350,6 +354,9 @@ public final class KubernetesPlanSource implements PlanSource {
     all.addAll(planner.unplanned());
     ClusterConnection open = connection;
     String unadvertised = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
+    if (open != null && all.stream().anyMatch(it -> it.reason().equals(unadvertised))) {
+      open.refreshBgpCheck();
+    }
     all.replaceAll(
         it ->
             it.reason().equals(unadvertised) && open != null && open.mayLeaveBgpToMetalLb()

@@ -7,5 +7,6 @@ package dev.starling.kube.deadnode.marks.rules;
  */
 public record Authority(boolean leader, boolean majority, boolean permit) {
   /** The standing of a speaker that may do nothing. */
-  public static final Authority NONE = new Authority(false, false, false);
+  public static final Authority NONE =
+      new Authority(/* leader= */ false, /* majority= */ false, /* permit= */ false);
 }

@@ -126,8 +126,8 @@ final class MarkLedger {
         takenBack++;
         String pause = "; " + node + " gets no mark for five minutes, unless it has rebooted";
         String text = "Pod " + pod + " is ready again" + (isPaused(node, nowNanos) ? pause : "");
-        out.log("dead-node-mark-taken-back", false, node, text);
-        out.add(new Action.PodEvent(pod, false, "DeadNodeMarkTakenBack", text));
+        out.info("dead-node-mark-taken-back", node, text);
+        out.add(new Action.PodEvent(pod, /* warning= */ false, "DeadNodeMarkTakenBack", text));
       }
       if (entry.marks.pods().size() != before) {
         entry.own = true;

@@ -50,7 +50,9 @@ final class MarkedNode {
   /** Copies another member's record. A pause is never shortened. */
   void copy(NodeMarks shared, long nowNanos) {
     marks.keySet().retainAll(new HashSet<>(shared.pods()));
-    shared.pods().stream().filter(pod -> !has(pod)).forEach(pod -> add(pod, true, nowNanos));
+    shared.pods().stream()
+        .filter(pod -> !has(pod))
+        .forEach(pod -> add(pod, /* certain= */ true, nowNanos));
     if (shared.pauseMillis() > pause.remainingMillis(nowNanos)) {
       pause.start(nowNanos, Math.min(shared.pauseMillis(), PAUSE_MILLIS));
     }

@@ -109,25 +109,24 @@ public final class Marker {
     out.count(written.result());
     switch (written.result()) {
       case MARKED -> {
-        ledger.add(mark, true, nowNanos);
-        out.log("dead-node-pod-marked", true, mark.node(), "marked " + what + " as not ready");
+        ledger.add(mark, /* certain= */ true, nowNanos);
+        out.warn("dead-node-pod-marked", mark.node(), "marked " + what + " as not ready");
         String message = "Marked as not ready: two speakers find node " + mark.node() + " dead.";
-        out.add(new Action.PodEvent(mark.pod(), true, "DeadNodeMarked", message));
+        out.add(new Action.PodEvent(mark.pod(), /* warning= */ true, "DeadNodeMarked", message));
       }
       case LOGGED ->
-          out.log(
-              "dead-node-would-mark", true, mark.node(), "would mark " + what + " as not ready");
+          out.warn("dead-node-would-mark", mark.node(), "would mark " + what + " as not ready");
       case GONE -> {}
       case REFUSED -> rights.refused(written.why(), nowNanos);
       case FAILED -> {
-        ledger.add(mark, false, nowNanos);
+        ledger.add(mark, /* certain= */ false, nowNanos);
         slices.backOff(nowNanos);
         Optional.ofNullable(departures.get(mark.node())).ifPresent(it -> it.retry(mark.pod()));
       }
     }
     if (written.result() == WriteResult.REFUSED || written.result() == WriteResult.FAILED) {
       String text = "cannot mark " + what + ": " + written.why();
-      out.log("dead-node-request-failed", true, mark.node(), text);
+      out.warn("dead-node-request-failed", mark.node(), text);
     }
   }
 

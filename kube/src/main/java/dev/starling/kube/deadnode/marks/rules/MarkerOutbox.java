@@ -15,8 +15,12 @@ final class MarkerOutbox {
     actions.add(action);
   }
 
-  void log(String event, boolean warning, String node, String text) {
-    add(new Action.Log(event, warning, node, "", text));
+  void info(String event, String node, String text) {
+    add(new Action.Log(event, /* warning= */ false, node, "", text));
+  }
+
+  void warn(String event, String node, String text) {
+    add(new Action.Log(event, /* warning= */ true, node, "", text));
   }
 
   void skipped(String node, Guard guard, String what) {

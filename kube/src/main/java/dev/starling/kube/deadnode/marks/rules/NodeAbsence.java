@@ -165,7 +165,7 @@ final class NodeAbsence {
               + " dead, "
               + millis
               + " ms after its last sign of life";
-      out.log("dead-node-confirmed", true, node, text);
+      out.warn("dead-node-confirmed", node, text);
     }
   }
 

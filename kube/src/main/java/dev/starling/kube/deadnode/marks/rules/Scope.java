@@ -53,12 +53,12 @@ public record Scope(
       SortedMap<String, List<ServiceIp>> nodes,
       Set<ObjectName> services,
       Set<ObjectName> optedOut) {
-    this(nodes, services, optedOut, false);
+    this(nodes, services, optedOut, /* backends= */ false);
   }
 
   /** Also covers the Services that an ingress controller or a gateway may lead to. */
   public Scope withBackends() {
-    return new Scope(nodes, services, optedOut, true);
+    return new Scope(nodes, services, optedOut, /* backends= */ true);
   }
 
   /** Covers the Services that opt in. The snapshot must have kept {@link #ANNOTATION}. */

@@ -51,7 +51,7 @@ final class SliceCache {
     if (failures == 0) {
       String node = String.join(", ", new TreeSet<>(failure.request().nodes()));
       String text = "cannot list the endpoints of " + node + ", retrying: " + failure.why();
-      out.log("dead-node-request-failed", true, node, text);
+      out.warn("dead-node-request-failed", node, text);
     }
     backOff(nowNanos);
   }

@@ -64,7 +64,10 @@ final class Assessment {
           new FrrState.SessionState(session.bgp(), 0, 0, up ? sent : 0, 0, "", Map.of(), Map.of()));
       if (peer.bfd() != null) {
         String state = session.bfd().toLowerCase(Locale.ROOT);
-        bfd.put(address, new FrrState.BfdState(state, 0, "", 0, 0, 0, 0, peer.multihop(), false));
+        bfd.put(
+            address,
+            new FrrState.BfdState(
+                state, 0, "", 0, 0, 0, 0, peer.multihop(), /* echoesLost= */ false));
       }
       // Skip stale reports, because the core takes a session as proof of connectivity.
       if (up && seen.current()) {

@@ -56,6 +56,12 @@ public final class FrrK8sReconciler {
     if (stored) {
       failure = "";
     }
+    if (!stored
+        && seen.current()
+        && desired.phase() != Desired.Phase.STOPPING
+        && firstReadNanos == null) {
+      firstReadNanos = nowNanos;
+    }
     FrrK8sWrite write = null;
     if (!stored && mayWrite(desired, seen, nowNanos)) {
       // A deletion needs no webhook, so a drain works while the webhook is down or refuses.
@@ -89,7 +95,7 @@ public final class FrrK8sReconciler {
       return false;
     }
     long since = Objects.requireNonNullElse(firstReadNanos, nowNanos);
-    firstReadNanos = since;
+
     boolean inherited = seen.stored() != null && written == null;
     return !inherited || !desired.status().plan().partial() || nowNanos - since >= PARTIAL_NANOS;
   }

@@ -41,7 +41,7 @@ public record Observed(
 
   /** Returns the state of a speaker that cannot ask the API server. */
   public static Observed failed(String error) {
-    return new Observed(null, null, null, List.of(), false, error);
+    return new Observed(null, null, null, List.of(), /* current= */ false, error);
   }
 
   Set<String> storedPrefixes() {
