@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Suppose that n2's SYNs do not reach n1, because n2 is busy or on another subnet. If n1 went on
  * asking n2, its services would never be tested. So a round that shows nothing moves the choice on
- * by one member, and a member on another subnet is passed over for a minute.
+ * by one member, and a member on another subnet is passed over for a minute. See {@code
+ * PartnersTest}.
  */
 final class Partners {
   private static final long PASS_OVER_MILLIS = 60_000;
