@@ -52,8 +52,8 @@ public final class Election {
   }
 
   /**
-   * The {@link Ranking#owner} that {@link #rank} would give, or null, without the reasons: stops at
-   * the first candidate, and allocates nothing unless a node has lost a subnet.
+   * The first candidate that {@link #rank} would give, or null, without the reasons: stops at the
+   * first candidate, and allocates nothing unless a node has lost a subnet.
    */
   public static @Nullable String owner(
       Demand demand, List<String> order, SortedMap<String, NodeFacts> facts) {
