@@ -15,7 +15,6 @@ import dev.starling.speaker.feature.gateway.GatewayInSpeaker;
 import dev.starling.speaker.feature.marks.MarksInSpeaker;
 import dev.starling.speaker.feature.provider.ProviderInSpeaker;
 import dev.starling.speaker.feature.serviceroute.ServiceRouteInSpeaker;
-import dev.starling.speaker.feature.spread.SpreadInSpeaker;
 import dev.starling.speaker.serve.log.NoteLine;
 import dev.starling.speaker.serve.metrics.FeatureMetrics;
 import java.util.ArrayList;
@@ -33,8 +32,7 @@ public final class SpeakerFeatures {
           new ProviderInSpeaker(),
           new ServiceRouteInSpeaker(),
           new GatewayInSpeaker(),
-          new MarksInSpeaker(),
-          new SpreadInSpeaker());
+          new MarksInSpeaker());
 
   private SpeakerFeatures() {}
 

@@ -84,7 +84,12 @@ class NoteLineTest {
   void everyKindOfNoteIsASample() {
     assertThat(
             new TreeSet<>(
-                Samples.NOTES.stream().map(note -> note.getClass().getSimpleName()).toList()))
+                Samples.NOTES.stream()
+                    .map(
+                        note ->
+                            note instanceof Note.OfFeature ? Note.OfFeature.class : note.getClass())
+                    .map(Class::getSimpleName)
+                    .toList()))
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(Note.class.getPermittedSubclasses())
                 .map(Class::getSimpleName)
