@@ -183,8 +183,8 @@ final class ConnectionWait {
         return obstacle;
       }
       wasOver = obstacle.isEmpty();
-      boolean news = obstacle.isPresent() && !isCounting() && !obstacle.get().equals(shown);
-      if (news && !request.json() && now - shownNanos >= PROGRESS_NANOS) {
+      boolean mayShow = !isCounting() && !request.json() && now - shownNanos >= PROGRESS_NANOS;
+      if (mayShow && obstacle.isPresent() && !obstacle.get().equals(shown)) {
         shown = obstacle.get();
         progress.println(Table.shown("Waiting: " + shown + "."));
         progress.flush();

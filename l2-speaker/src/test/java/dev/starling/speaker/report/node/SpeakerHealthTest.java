@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.core.Note;
 import dev.starling.core.Speaker;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.kube.watch.KindStatus;
 import dev.starling.kube.watch.KubeStatus;
 import dev.starling.membership.MemberId;
@@ -175,7 +176,7 @@ class SpeakerHealthTest {
     SpeakerMetrics metrics =
         new SpeakerMetrics(
             new StatusAssembler(loop.lastStatus())::build,
-            () -> EdgeCounters.of(table, queue, loop, notifications, 0, null),
+            () -> EdgeCounters.of(table, queue, loop, notifications, 0, FeatureValues.NONE),
             SpeakerFeatures.metrics());
     reporter.count(metrics::note);
     reporter.onNote(new Note.Suspected("n3", 200), 0);
