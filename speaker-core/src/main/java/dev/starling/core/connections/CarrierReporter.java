@@ -12,7 +12,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the report in which this node tells its peers whose connections it carries. */
+/**
+ * Builds the {@link HolderReport}, in which this node tells its peers whose connections it carries.
+ *
+ * <p>Suppose that an IP has moved from n1 to n2, and n1 still serves a download. The election tells
+ * n2 nothing about that. Only n1's report does: it lists the IP as draining, and gives the
+ * addresses at which n1 takes forwarded packets. Without the report n2 would have no rule, and
+ * would reset the download. See {@code ConnectionsSimTest.noPlannedMoveBreaksAConnection}.
+ *
+ * <p>A speaker that is not <i>ready</i> has yet to take over from its predecessor on this host. It
+ * lists no drains, and the peers go on using the predecessor's last report.
+ */
 final class CarrierReporter {
   private final StepContext step;
   private final RingState ring;
@@ -25,6 +35,9 @@ final class CarrierReporter {
     this.own = own;
   }
 
+  /**
+   * Records that this speaker is about to restart, so that the peers prepare their rules for that.
+   */
   void beginRestart() {
     restarting = true;
   }

@@ -14,7 +14,15 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Says why a move would break connections although this host can forward packets. */
+/**
+ * Says why a move would break connections although this host can forward packets.
+ *
+ * <p>Suppose that n1 owns an IP, and its successor n2 is on another subnet. A forwarded packet
+ * keeps the service IP as its destination, so it can only go to a neighbour on the same segment. n2
+ * could not pass n1's packets on, although both hosts look healthy. Without these problems the
+ * operator would learn that only from broken connections, after the move. See {@code
+ * ConnectionsSimTest.aSuccessorOnAnotherSegmentIsNamedBeforeTheMove}.
+ */
 final class ConnectionProblems {
   private ConnectionProblems() {}
 
@@ -51,6 +59,10 @@ final class ConnectionProblems {
         "give both nodes addresses of the service IP's family on one segment");
   }
 
+  /**
+   * Names the limits that are exceeded: the hops that a packet's TTL can count, and the IPs that
+   * fit into this node's report.
+   */
   static List<Problem> ofLimits(@Nullable Rings rings, @Nullable HolderReport own, int keysMax) {
     if (rings == null || own == null) {
       return List.of();

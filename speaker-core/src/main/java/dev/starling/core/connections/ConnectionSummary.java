@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Suppose that an operator drains n1 before a reboot. {@code starling drain} reads this status
  * to learn whether the move keeps the connections, and when the last one has closed. The inspector
  * asks after each full step, so the results are stored, and computed only after a change. This
- * node's own drains are updated at once, because the daemon also reads them, to keep the services'
- * routes and to delay {@code onRelease}. The rest can wait until the announcements are out.
+ * node's own drains are updated at once, because {@code onRelease} waits for them. The rest can
+ * wait until the announcements are out.
  */
 final class ConnectionSummary {
   private final RingState ring;

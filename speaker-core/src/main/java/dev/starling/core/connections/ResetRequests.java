@@ -20,7 +20,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells the edge who gets this node's list of connections, and whose clients to wake. */
+/**
+ * Tells the edge who gets a copy of this node's list of connections, and whose clients to wake.
+ *
+ * <p>Suppose that n1 loses power while a client waits for its answer. The client sends nothing, so
+ * it gets no reset from the new owner n2, and hangs until its own timeout. To prevent that, n1
+ * keeps sending its list to n2 while it lives. When n1's host has been found dead, this class on n2
+ * asks for a reset of each listed connection, and the clients reconnect. See {@code
+ * ConnectionsSimTest.theClientsOfADeadHostAreWokenAfterTwoSecondsAndNoOthers}.
+ *
+ * <p>A reset is final, so a node acts on a silence only while it holds its lease, and cancels the
+ * resets if the host answers again ({@code
+ * ConnectionsSimTest.aHostThatAnswersAgainIsSparedAndGetsItsPackets}). {@link Departures} handles
+ * the clients that a living host leaves behind.
+ */
 final class ResetRequests {
   private final StepContext step;
   private final String node;
@@ -109,6 +122,7 @@ final class ResetRequests {
     }
   }
 
+  /** Returns for each IP the hosts that its clients' packets can still reach. */
   private Map<ServiceIp, Departures.Place> places(List<KeptIp> ips, ElectedState elected) {
     Map<Integer, Set<String>> holders = new HashMap<>();
     if (!ips.isEmpty()) {

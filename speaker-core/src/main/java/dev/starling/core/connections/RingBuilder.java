@@ -10,7 +10,21 @@ import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.Set;
 
-/** Decides for which IPs this node passes packets on, and builds their {@link Rings}. */
+/**
+ * Decides for which IPs this node passes packets on, and how far it trusts its knowledge of the
+ * other holders. {@link Rings} then computes the rules.
+ *
+ * <p>The <i>holders</i> of an IP are the nodes that serve or drain it. Each passes the packets of
+ * connections that it does not know to the next one. A node needs that rule for longer than it is a
+ * holder itself. Suppose that n1 and n2 drain an IP of n3, and n1's last connection closes. Until
+ * n3 has n1's next report, n3 still sends n2's packets by way of n1. If n1 removed its rule at
+ * once, it would lose those packets or reset their connections. So n1 keeps the rule for a moment
+ * ({@code link-of-the-ring-returns.txt}).
+ *
+ * <p>It keeps the rule for much longer if a holder's speaker is gone, because that host's rule
+ * cannot change, and may lead here ({@code
+ * ConnectionsSimTest.aNodeWhoseDrainEndsStaysInTheRingOfAHostWithoutASpeaker}).
+ */
 final class RingBuilder {
   private final RingState ring;
   private final Ranks ranks;
@@ -24,6 +38,10 @@ final class RingBuilder {
     drains = ring.drains();
   }
 
+  /**
+   * Returns the rules for those of the {@code ips} that need one. An IP that loses its last reason
+   * for a rule begins to linger.
+   */
   Rings build(
       List<KeptIp> ips, Set<ServiceIp> serving, KernelReport.Support support, long nowNanos) {
     Set<Integer> declared = ranks.declared();
@@ -67,7 +85,12 @@ final class RingBuilder {
     return next;
   }
 
-  /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
+  /**
+   * Whether a member of the last quorum may serve clients unknown to this node. Say that n1's port
+   * comes back, and n1 claims its IPs before it has rejoined the others. n2 has served them
+   * meanwhile. n1 must drop the packets that it cannot place, because a reset would end n2's
+   * connections.
+   */
   private boolean mayBeCutOff(long nowNanos) {
     return lastMajority.stream().anyMatch(ring.peers()::mayRunElsewhere)
         && !Instants.hasCome(ring.cutOff().rejoinedNanos(), nowNanos);

@@ -22,8 +22,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the member that would wake an IP's clients if this node died. */
+/**
+ * Chooses the members that would wake an IP's clients if this node died. They need a copy of its
+ * list of connections beforehand, because a dead host cannot be asked.
+ *
+ * <p>Suppose that n1 owns an IP, and n2 would win it next. To reset a connection, a node prompts
+ * the client and reads its reply, which goes to the IP's new owner. So only n2 needs the list; a
+ * copy on n3 would be useless, and cost memory and traffic. An IP that only BGP announces has no
+ * owner, and the router may send the reply to any node. Its list goes to the other nodes that serve
+ * it, at most eight. See {@code
+ * ConnectionsSimTest.theClientsOfADeadHostAreWokenAfterTwoSecondsAndNoOthers}.
+ */
 record WakerChoice(String node, MemberTable members, OwnerTable table, PeerHolders peers) {
+  /**
+   * Returns the IPs whose connections each member is to be sent. It leaves out members that cannot
+   * reset.
+   */
   Map<MemberId, Set<ServiceIp>> of(List<KeptIp> held, SortedMap<String, NodeFacts> facts) {
     Map<String, MemberId> able = new HashMap<>();
     for (MemberId member : members.others()) {

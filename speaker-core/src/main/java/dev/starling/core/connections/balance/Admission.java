@@ -7,13 +7,22 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What decides whether a node gets a share.
+ * What the other parts know about a node's fitness for a <i>share</i>, its part of a balanced IP's
+ * new flows.
  *
+ * <p>Suppose that n2's application fails its checks, or n2 crashes again and again. The election
+ * would not give n2 an IP, and for the same reasons it must get no flows. So the shares are judged
+ * from the same sources as the owners, which this record hands to {@link Balancing}. See {@code
+ * ServiceProbeSimTest.aNodeThatFailsGetsNoShareEvenForAMoment} and {@code
+ * aHostInACrashLoopWaitsForItsShare}.
+ *
+ * @param rank this node's health and other demotions
+ * @param probes the tests of this node's services and rules
  * @param delays returns the failback delays of all members
  */
 public record Admission(
     LocalRank rank, ServiceProbes probes, Supplier<List<FailbackDelay>> delays) {
-
+  /** Whether the node waits out a delay after repeated failures, for this service or for all. */
   boolean isDamped(String node, String service) {
     for (FailbackDelay each : delays.get()) {
       if (each.node().equals(node)

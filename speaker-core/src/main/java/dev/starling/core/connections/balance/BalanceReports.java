@@ -18,7 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the changes of the shares, and finds the lasting faults that cost a node its share. */
+/**
+ * Tells the operator about the <i>shares</i>, the nodes' parts of a balanced IP's new flows. It
+ * logs their changes, and finds the lasting faults that cost a node its share.
+ *
+ * <p>Suppose that n3 lacks the setting, or has no route back to the clients. It gets no flows, and
+ * the others serve every client, so nothing looks wrong until they are overloaded. This class
+ * raises a problem that names n3 and the remedy. Each join leaves a node out for a moment too, so a
+ * fault counts only after 10 s. See {@code
+ * BalanceSimTest.aNodeWithoutNfTablesOrAReturnRouteGetsNoFlows}.
+ */
 final class BalanceReports {
   /** A join, a reload of all files or a change from the API server takes less. */
   private static final long LASTING_NANOS = 10_000_000_000L;

@@ -13,8 +13,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the bucket tables to the kernel, and renews them. No failover waits for them: without a
- * table the ring still finds every TCP connection.
+ * Sends the bucket tables to the kernel, and renews them before they expire. A table says which
+ * node gets each new flow of a balanced IP. No failover waits for the tables: without one, the ring
+ * of forwarding rules still finds every TCP connection.
+ *
+ * <p>Suppose that the speaker of the owner n1 restarts. At first it has no offers from n2 and n3,
+ * and has tested no path, so its first table would name only n1. That would move the UDP flows and
+ * sticky clients of both peers, and move them back a moment later. So a new speaker leaves its
+ * predecessor's tables in force until its own are complete, for 10 s at most ({@code
+ * BalanceSimTest.aRestartOfAnySpeakersMovesNoBucket}).
+ *
+ * <p>When a table changes, the class also has the closed conntrack entries of its IPs deleted. A
+ * client may reuse its port for a connection to another node, whose packets the stale entry would
+ * keep here ({@code aChangeOfTheSharesSweepsConntrackAndOpensASearchOfAllNodesForTheIdleTime}).
  */
 final class BalanceRequests {
   private static final long SECOND_NANOS = 1_000_000_000L;

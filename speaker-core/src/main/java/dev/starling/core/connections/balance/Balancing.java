@@ -40,8 +40,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds {@code balance} to the ring: it makes this node a holder of the IPs that it can serve, and
- * has the kernel pass each new flow to one of the holders.
+ * Lets all fit nodes serve an IP that has the setting {@code balance}. Without this class only the
+ * owner takes new flows.
+ *
+ * <p>Suppose that n1 owns the IP, and n2 and n3 can serve it too. On each of them {@link #choose}
+ * makes the node a holder of the IP, so that it gets the address and a place in the ring that keeps
+ * connections. The node then <i>offers</i> to take flows, in a field of its description. Each node
+ * computes <i>bucket tables</i> from all offers. With them n1's kernel passes a third of the new
+ * flows to each peer, and those of n2 and n3 are ready to do so after a failover. See
+ * BalanceSimTest.
+ *
+ * <p>The choice is made within the step of the election, because the ring depends on it. The tables
+ * follow 2 ms later, and never while a claim waits for the kernel, so that they lengthen no
+ * failover.
  */
 public final class Balancing implements FlowDivider {
   /** The tables wait for a later step, so that they delay no announcement. */
@@ -63,23 +74,40 @@ public final class Balancing implements FlowDivider {
   private final FirstTables firstTables = new FirstTables();
   private List<KeptIp> ips = List.of();
   private Map<ServiceIp, KeptIp> byIp = Map.of();
+
+  /** The IPs whose clients send to this node, which therefore divides their flows. */
   private Set<ServiceIp> arriving = Set.of();
+
   private Event.@Nullable PlanChanged plan;
   private KernelReport.Support support = KernelReport.Support.NONE;
   private BucketReport.ReturnRoutes routes = BucketReport.ReturnRoutes.NONE;
   private @Nullable Map<ServiceIp, List<String>> links;
+
+  /** What the last election says about the nodes; null while there is nothing to divide. */
   private @Nullable ShareFitness fitness;
+
   private List<PathStatus.Path> tested = List.of();
   private Map<ServiceIp, BalanceStatus> statuses = Map.of();
   private @Nullable List<Byte> field;
   private long divideNanos = Instants.NEVER;
   private long stepNanos = Instants.NEVER;
+
+  /** Whether the kernel still has the rules of this host's previous speaker. */
   private boolean inherits;
+
+  /** Whether the kernel has refused the last tables. */
   private boolean refused;
+
+  /** Whether the kernel's edge has said what this host can do. */
   private boolean surveyed;
+
+  /** Whether this speaker has ever settled. */
   private boolean started;
+
   private boolean settled;
   private boolean hasOwned;
+
+  /** Whether the last tables leave a node out because its path has no result yet. */
   private boolean untested;
 
   public Balancing(
@@ -187,7 +215,10 @@ public final class Balancing implements FlowDivider {
     }
   }
 
-  /* A former owner must not wait, because its peers may keep its IPs free for it. */
+  /**
+   * Whether this node comes to a running group without tables, as after a boot. A former owner does
+   * not count: it must not wait, because its peers may keep its IPs free for it.
+   */
   private boolean isJoining() {
     return !settled && !hasOwned && !inherits;
   }
@@ -244,6 +275,7 @@ public final class Balancing implements FlowDivider {
     }
   }
 
+  /** Computes the tables and the status from the latest offers, paths and suspensions. */
   private void divide(ShareFitness known, long nowNanos, StepEffects out) {
     paths.refresh(support.cards(), admission.probes().awaitsDataPlane());
     failing.review(this::passesFlows, nowNanos);
@@ -287,6 +319,7 @@ public final class Balancing implements FlowDivider {
     return kept != null && arriving.contains(ip) && offers.has(peer, kept);
   }
 
+  /** An owner whose kernel lacks the tables keeps every flow, whatever was planned. */
   private BalanceStatus refusedHere(ServiceIp ip, BalanceStatus planned) {
     if (!node.equals(table.owners().getOrDefault(ip, node))) {
       return planned;
@@ -304,6 +337,10 @@ public final class Balancing implements FlowDivider {
         || facts.values().stream().anyMatch(it -> !it.settled());
   }
 
+  /**
+   * Returns the links on which the IP's clients arrive, and keeps them until the plan or a card
+   * changes.
+   */
   private List<String> lookUpLinks(KeptIp ip) {
     Map<ServiceIp, List<String>> known = links;
     if (known == null) {

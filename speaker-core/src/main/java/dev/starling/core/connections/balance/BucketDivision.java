@@ -29,7 +29,20 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Computes this node's bucket tables, and the status of each balanced IP. */
+/**
+ * Computes this node's bucket tables, which say what part of a balanced IP's new flows each node
+ * gets. It also gives the status of each IP, with the reason for each node that is left out. One
+ * object computes one set of tables.
+ *
+ * <p>Suppose that n1 owns the IP, and n2 offers to take flows. n1 still leaves n2 out if no probe
+ * has proved the path to it, if n2 lacks the route back to the clients that other nodes have, or if
+ * n2 fails real clients. A flow that went there would be lost, although n1 could have served it. So
+ * balancing would be worse than none. See {@code
+ * BalanceSimTest.aNodeGetsFlowsOnlyWhileItsPathPasses} and {@code
+ * aNodeWithoutNfTablesOrAReturnRouteGetsNoFlows}.
+ *
+ * <p>There is a table for each link and group of ports. IPs with equal tables share one.
+ */
 final class BucketDivision {
   /**
    * What this node can do itself.
@@ -131,6 +144,10 @@ final class BucketDivision {
     return offering;
   }
 
+  /**
+   * Sorts the offering nodes into those that get the flows of one link, and those that are left
+   * out.
+   */
   private Servers admitOn(String link, KeptIp ip, List<String> offering) {
     var servers = new Servers(new TreeMap<>(), new TreeMap<>());
     boolean ipv6 = ip.ip().isIpv6();
@@ -179,7 +196,11 @@ final class BucketDivision {
     }
   }
 
-  /* A returning node may get flows before its own path tests have ended. */
+  /**
+   * Returns the ring in which a UDP flow or a sticky client finds its node after the buckets have
+   * moved; null without a peer. A returning node may get flows before its own path tests have
+   * ended, so it searches untested peers if it has no others.
+   */
   private BucketTable.@Nullable Search search(
       List<Server> servers, Supplier<List<Server>> untested) {
     List<Server> ring = new ArrayList<>(servers);

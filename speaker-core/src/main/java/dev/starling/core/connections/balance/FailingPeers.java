@@ -11,9 +11,19 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suspends the share of a peer that fails the real clients which this node serves. No probe can
- * show that, because a policy may treat the clients' addresses unlike those of the nodes. Only a
- * share can show a repair, so each suspension ends by itself.
+ * Suspends the <i>share</i> of a peer, its part of a balanced IP's new flows, if it fails the real
+ * clients that this node serves.
+ *
+ * <p>Suppose that n2's firewall admits the nodes' addresses, but not the clients'. Every probe
+ * passes, so the owner n1 gives n2 half of the flows, and half of all connections time out. No
+ * probe can show that. So n1 samples the TCP handshakes that it divides. If those that go to n2
+ * fail while its own complete, it takes n2 out. {@link FailureStreak} makes that comparison, for
+ * all clients of a port together and for each one alone. See {@code
+ * ClientPolicySimTest.theOwnerServesAloneIfNoOtherNodeAdmitsTheClients}.
+ *
+ * <p>Only a share can show a repair, so each suspension ends by itself: after a minute, and after
+ * twice as long each further time, up to an hour ({@code
+ * aNodeThatRefusesOneClientIsTriedAgainAtGrowingIntervals}).
  */
 final class FailingPeers {
   private static final long FIRST_MILLIS = 60_000;

@@ -4,8 +4,15 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The handshakes since a peer began to fail all of its own, compared with those of this node. A
- * scanner, a flood or a broken application fails on both alike.
+ * The TCP handshakes since a peer began to fail all of its own, compared with those of this node.
+ * It decides whether the failures are the peer's fault, for which the peer loses its part of a
+ * balanced IP's flows.
+ *
+ * <p>Suppose that n1 passes flows to n2, and ten handshakes there fail. A scanner, a flood or a
+ * broken application would cause that too, and would fail on n1 alike. If failures alone counted,
+ * anybody could take nodes out of service by leaving handshakes unfinished. So n2 is blamed only if
+ * n1 completes so many more that chance explains it less than once in a million, and if the
+ * failures last for 1.5 s. See {@code ClientPolicySimTest.failuresThatAreNotANodesOwnCostNoShare}.
  */
 final class FailureStreak {
   private static final int SAMPLES_MAX = 256;

@@ -16,7 +16,13 @@ import java.util.Objects;
 
 /**
  * Keeps the drain that {@code balance} has implied for one more drain time after the setting is
- * gone.
+ * gone. The daemon passes each plan through this class before the core gets it.
+ *
+ * <p>Suppose that n1, n2 and n3 all serve an IP, and the operator removes {@code balance}. The new
+ * plan has no drain, so n2 and n3 would drop the address at once, and the owner n1 would reset
+ * their connections. With a final drain they take no new flows, but finish the open ones. A restart
+ * may remove the setting too; an IP that several nodes held in the stored memory then gets such a
+ * drain. See FinalDrainsTest.
  */
 public final class FinalDrains {
   private static final Duration RECALLED_DRAIN = Duration.ofMinutes(5);

@@ -13,9 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The balanced IPs for which a member takes new flows. On the wire: a byte of flags, the number of
- * further bytes (2), and one bit for each of the {@code serving} keys in the member's {@link
- * HolderReport}, in ascending order.
+ * A member's <i>offer</i>: the balanced IPs for which it takes new flows. It is a field of the
+ * member's description.
+ *
+ * <p>Only n2 knows when it has the address and has passed its probes. If the owner n1 gave it flows
+ * merely because it is a member, the first ones would be lost. So n1 waits for this field.
+ *
+ * <p>On the wire: a byte of flags, the number of further bytes (2), and one bit for each of the
+ * {@code serving} keys in the member's {@link HolderReport}, in ascending order.
  *
  * @param routes the families in which the member can answer clients behind a router
  */

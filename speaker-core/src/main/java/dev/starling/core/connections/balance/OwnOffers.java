@@ -17,6 +17,16 @@ import java.util.function.Predicate;
 /**
  * Decides which balanced IPs this node serves. It first joins the IP's ring, then passes the
  * service probes, and then <i>offers</i> to take new flows.
+ *
+ * <p>Suppose that n2 becomes fit for an IP that n1 owns. If n2 offered at once, flows could arrive
+ * before it has the address. They could also arrive before the other nodes have n2 in their
+ * <i>ring</i>, the rules that pass a packet on until a node knows its connection. And a broken
+ * application would get real clients. So n2 waits for 0.5 s, and then for its probes. It withdraws
+ * an offer without any wait. See {@code BalanceSimTest.plannedChangesBreakNothing} and {@code
+ * ServiceProbeSimTest.aNodeThatFailsGetsNoShareEvenForAMoment}.
+ *
+ * <p>A host that has served through a restart of its speaker offers at once, since a gap would move
+ * its flows away ({@code BalanceSimTest.aRestartOfAnySpeakersMovesNoBucket}).
  */
 final class OwnOffers {
   /** By then the host has the address, and every holder has this node in its ring. */

@@ -15,8 +15,15 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The balanced IPs for which each peer takes new flows. A host keeps its offer while its speaker
- * restarts, so that a restart moves no flow.
+ * The <i>offers</i> of the peers: the balanced IPs for which each takes new flows. The bucket
+ * tables name only nodes with an offer.
+ *
+ * <p>Suppose that n2's speaker restarts. Its description leaves with it, but its host goes on
+ * serving. If its offer ended, the owner would give n2's buckets to other nodes, and hand them back
+ * seconds later. So the offer lasts through n2's restart grace, until the new speaker has sent its
+ * own. The offer of a node that leaves without a grace ends at once, because flows to a dead host
+ * are lost. See {@code BalanceSimTest.aRestartOfAnySpeakersMovesNoBucket} and {@code
+ * aPowerCutPausesTheOtherConnectionsForOneFailover}.
  */
 final class PeerOffers {
   private record Offer(HolderReport report, OfferField field, Set<Integer> keys) {}

@@ -14,8 +14,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths that may carry balanced flows: those whose last result is a pass. Unlike {@link
- * PathTests}, it keeps a result while the peer's speaker restarts, and through a partition.
+ * The paths to peers that may carry balanced flows: those whose last probe result is a pass.
+ *
+ * <p>Suppose that the switch drops the packets that n1 forwards to n2. n2 is healthy and offers to
+ * serve, but each flow that n1 gave it would be lost. So a path carries flows only after a probe
+ * has passed it ({@code
+ * BalanceSimTest.behindASwitchThatDropsForwardedPacketsNoFlowEverLeavesTheOwner}).
+ *
+ * <p>{@link PathTests} forgets a result with the peer's speaker. This class keeps it while that
+ * speaker restarts, and through a partition, or each such event would move n2's flows away until
+ * the next probe ({@code aRestartOfAnySpeakersMovesNoBucket}).
  */
 final class ProvenPaths {
   private record Path(String peer, String link, boolean ipv6) {}

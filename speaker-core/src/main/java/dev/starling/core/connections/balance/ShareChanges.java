@@ -10,8 +10,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Remembers when each target's table last changed. After the idle time, each session that is still
- * active has been searched for, so new ones can do without that detour.
+ * Remembers when the bucket table of each IP and port last changed, and so for how long sessions
+ * must be searched for.
+ *
+ * <p>Suppose that a bucket moves from n2 to n3. A UDP flow or a sticky client in it should stay
+ * with n2, but n3 cannot tell it from a new one. So n3 first sends each unknown one round the
+ * serving nodes: the <i>search</i> is open. Without it the session would move, and lose its state.
+ * After the idle time, each session that is still active has been searched for, so new ones can do
+ * without that detour. See {@code
+ * BalanceSimTest.aChangeOfTheSharesSweepsConntrackAndOpensASearchOfAllNodesForTheIdleTime}.
  */
 final class ShareChanges {
   private record Use(Target target, BucketTable table) {}
@@ -35,6 +42,9 @@ final class ShareChanges {
         .collect(Collectors.toSet());
   }
 
+  /**
+   * Returns the tables, with an open search for each target that has changed within the idle time.
+   */
   Map<BucketTable, Set<Target>> withSearches(long nowNanos) {
     Map<BucketTable, Set<Target>> tables = new HashMap<>();
     sinceNanos.forEach(

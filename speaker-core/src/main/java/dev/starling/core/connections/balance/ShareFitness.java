@@ -13,7 +13,22 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from one election which nodes could serve a balanced IP. */
+/**
+ * Tells from one election which nodes could serve a balanced IP, and why the others cannot.
+ *
+ * <p>Suppose that n2 is drained, fails a health check or has lost its link. It could not own the
+ * IP, and it must not get a part of its flows either, or those clients would fail. n2 asks this
+ * record about itself before it offers to serve, and the owner asks about n2 before it fills its
+ * table. Both use the facts of the election, so shares and owners follow the same rules. See {@code
+ * BalanceSimTest.aCheckThatFailsEverywhereOrOnOneNodeBreaksNothing}.
+ *
+ * <p>A peer whose speaker restarts keeps its last offer, since its host serves on. If Kubernetes
+ * Services share the IP, a node with the Pods of only one may serve that one, although it is no
+ * candidate (SharedBalanceSimTest).
+ *
+ * @param node this node
+ * @param forwards whether this host can pass packets on
+ */
 record ShareFitness(
     String node,
     boolean forwards,

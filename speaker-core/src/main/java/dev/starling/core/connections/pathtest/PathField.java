@@ -10,8 +10,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member that drains connections tells its peers, so that they can test a move to it. On the
- * wire: the token (8 bytes), {@code drained} (1), the number of keys (1), and the keys (4 each).
+ * What a member that drains connections tells its peers, so that they can test a move to it.
+ *
+ * <p>n1 can probe the path to n2 only with n2's token, because n2's rules return no other probe.
+ * And if n2's settings lack the drain of one IP, a move of that IP breaks its connections although
+ * every probe passes. The keys let n1 warn of that ({@code
+ * PathSimTest.aPeerThatLacksTheDrainOfOneIpIsAProblemAndCountsItsConnections}).
+ *
+ * <p>On the wire: the token (8 bytes), {@code drained} (1), the number of keys (1), and the keys (4
+ * each).
  *
  * @param token makes its rules return a probe; 0 until the kernel has these rules
  * @param drained whether the keys are those of its IPs with a drain, or of those without. It sends

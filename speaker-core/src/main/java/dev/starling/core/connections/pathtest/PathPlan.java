@@ -23,8 +23,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths that the drains of a plan would use. It leaves out the links where no client of a
- * drained IP is expected, because a filter there breaks nothing.
+ * The paths that the drains of a plan would use: for each drained IP, the links on which its
+ * clients arrive.
+ *
+ * <p>Suppose that n1 and n2 share a service network and a management network, and that the latter's
+ * switch drops forwarded packets. No client arrives there, so that filter breaks nothing. Probing
+ * every link would raise a false alarm, and make {@code drain --strict} refuse a safe move. So an
+ * IP's links are those on which it is announced, or else those in its subnet, and for a BGP route
+ * also those towards the routers. If there is none, the link of the speakers' own traffic counts,
+ * and failing that all links do.
+ *
+ * <p>The class also builds each probe, with the addresses that the real rules would use.
  */
 public final class PathPlan {
   /** The dummy addresses of RFC 7600 and RFC 9780. */

@@ -6,7 +6,13 @@ import dev.starling.core.step.problems.ProblemCode;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the results of the path tests into words. */
+/**
+ * Puts the results of the path tests into words for the status, each fault with its remedy.
+ *
+ * <p>The remedy depends on how far a probe has come. If n1's probe to n2 never left n1, the fault
+ * is n1's own firewall, and all peers share one problem. If it left and did not return, the
+ * operator must look at the switch or at n2. A bare "failed" would not say which machine to repair.
+ */
 public final class PathProblems {
 
   private PathProblems() {}

@@ -5,7 +5,20 @@ import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.core.step.time.Instants;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when one path is probed, and when its probes amount to a result. */
+/**
+ * Decides when the forwarding path to one peer is probed, and when its probes amount to a result.
+ *
+ * <p>Suppose that n2 reloads its firewall or dies, and n1's probe is lost. If one miss counted, n1
+ * would warn that moves to n2 break connections, and n2 would lose its part of the new flows, for a
+ * fault that does not exist. So a failure needs four misses in a row, a second apart, while one
+ * pass suffices. A stall or a change of the view <i>excuses</i> the misses so far, but only a few
+ * times, or a starved peer would hide a real fault. See {@code
+ * PathSimTest.noRestartStallDeathOrFirewallReloadRaisesAProblem} and {@code
+ * aPeerThatStallsEverySecondHidesNoFault}.
+ *
+ * <p>A good path is probed again after a minute, and a failed one after 10 s, so that its repair
+ * shows soon.
+ */
 final class PathState {
   /** Three seconds of misses outlast the reload of a firewall, and the eviction of a dead peer. */
   private static final int MISSES = 4;
@@ -65,6 +78,10 @@ final class PathState {
     excused = 0;
   }
 
+  /**
+   * A check before a move wants a new result. Retries keep their pace, so that four misses still
+   * span three seconds.
+   */
   void demand(long nowNanos) {
     if (probe != null) {
       awaited = true;

@@ -5,7 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tests of the forwarding paths have found. Immutable.
+ * What the tests of the forwarding paths have found: whether the packets that this node passes on
+ * reach each peer. {@code PathTests} writes it, and the status shows it. With it {@code starling
+ * drain --strict} refuses a move that would break connections. Immutable.
  *
  * @param problems the failed paths, and the peers that lack the drain of a service
  * @param check the last finished check before a move; null before the first

@@ -31,9 +31,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether a move to each peer would keep connections: at the start, when a tool asks before a
- * move, while connections use the paths, and seldom in between. The results change no election and
- * no ring; only a flow divider acts on them.
+ * Tests whether a move to each peer would keep connections.
+ *
+ * <p>Suppose that an IP is to move from n1 to n2, and the switch drops frames whose source IP is
+ * not the sender's. n2 would pass the packets of n1's connections on, and none would arrive. Both
+ * nodes look healthy, so {@code starling drain} would report success while every connection breaks.
+ * To find that beforehand, n1 sends a probe through its own forwarding rules and those of n2, and
+ * back. A <i>path</i> is one peer, link and address family. A path that fails becomes a problem in
+ * the status, as does a peer that lacks the drain of one of this node's IPs. See PathSimTest.
+ *
+ * <p>Each path is probed at the start, then once a minute, and every 5 s while connections use it.
+ * A tool can also ask for a <i>check</i> before a move, which probes all paths at once. The results
+ * change no ring, because real packets may pass where a probe does not. A flow divider gives new
+ * flows only to a peer whose path has passed.
  */
 public final class PathTests {
   /** A change is looked at this much later, so that a failover does not wait for it. */
@@ -76,16 +86,29 @@ public final class PathTests {
   private PathStatus status = PathStatus.NONE;
   private PathStatus.@Nullable Check check;
   private @Nullable Integer open;
+
+  /** What this host's rules for probes look for; 0 until the kernel has them. */
   private long token;
+
   private long rounds;
   private long revision = -1;
   private long reviewNanos = Instants.NEVER;
   private long probeNanos = Instants.NEVER;
+
+  /** When the running check began, or NEVER. */
   private long checkNanos = Instants.NEVER;
+
+  /** Whether a tool has asked for a check since the last step. */
   private boolean asked;
+
+  /** Whether real connections depend on the paths. */
   private boolean inUse;
+
   private boolean anyActiveActive;
+
+  /** Whether the running check has yet to count the connections that a move would break. */
   private boolean uncounted;
+
   private boolean changed;
 
   public PathTests(String node, MemberTable members) {
@@ -163,6 +186,11 @@ public final class PathTests {
     }
   }
 
+  /**
+   * A peer that dies or restarts loses probes too. So a suspicion or a new view discards the recent
+   * misses, and the next probes wait until the failover is over ({@code
+   * PathSimTest.noRestartStallDeathOrFirewallReloadRaisesAProblem}).
+   */
   private void excuse(long nowNanos) {
     paths.values().forEach(PathState::excuse);
     probeNanos =
@@ -220,6 +248,10 @@ public final class PathTests {
     }
   }
 
+  /**
+   * Works out which paths exist, and which peers lack a drain. On Kubernetes a lack must last,
+   * because it is normal while a change reaches the nodes.
+   */
   private void review(HolderReport report, Map<String, HolderReport> peers, long nowNanos) {
     reviewNanos = Instants.NEVER;
     changed = true;
@@ -260,6 +292,7 @@ public final class PathTests {
 
   private record Peer(String name, @Nullable PathField field, @Nullable HolderReport report) {}
 
+  /** Sets up the paths to one peer. One that cannot be probed is listed with the reason. */
   private void follow(
       Peer peer, PathPlan known, HolderReport report, Set<Key> wanted, long nowNanos) {
     String obstacle = obstacle(peer);
@@ -354,6 +387,7 @@ public final class PathTests {
         });
   }
 
+  /** Finishes a check whose results are complete, and builds the status. */
   private void summarize(long nowNanos) {
     changed = false;
     boolean checking = checkNanos != Instants.NEVER;

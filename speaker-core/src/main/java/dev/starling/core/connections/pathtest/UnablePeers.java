@@ -15,7 +15,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Names the peers that cannot keep connections. */
+/**
+ * Names the peers that cannot keep connections, as problems for the status.
+ *
+ * <p>Suppose that n1 has {@code connections.drain}, but n2 lacks the setting or cannot load the
+ * rules. A move between them breaks every connection. n2 has nothing to probe, so no path test
+ * fails, and without this problem n1's status would look fine. A healthy peer looks the same for a
+ * moment when it starts or gets its plan late, so only a state that lasts for 10 s counts. See
+ * {@code PathSimTest.aPeerWithoutTheSettingIsNamedOnlyIfThatLastsAndUntilItGetsIt}.
+ */
 public final class UnablePeers {
   /** A peer looks unable for a moment when it starts, merges or gets a plan late. */
   private static final long LASTING_NANOS = 10_000_000_000L;

@@ -18,16 +18,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member tells its peers of its connections. An IP travels as its {@link #key}.
+ * What a member tells its peers of its connections, in a field of its description.
+ *
+ * <p>Suppose that an IP has moved from n1 to n2, and n1 still serves a download. From n1's report
+ * n2 learns that n1 is a <i>holder</i> of the IP, and at which address it takes packets. Without it
+ * n2 could not pass the download's packets on, and would reset the connection. The report also
+ * repeats the last reports of holders whose speakers are gone, for members that have not seen them
+ * leave. An IP travels as its four-byte {@link #key}, so that 1,000 IPs fit into one message.
  *
  * <p>On the wire a holder has its flags (1 byte); the number of cards (1), and for each the number
  * of addresses (1) and each address with its prefix length; and the keys of {@code draining} and of
  * {@code serving}. Keys (4 each) follow their number (2). The field has the sender as a holder, the
  * number of absent nodes (1), and for each its name, its age (4) and a holder.
  *
- * <p>An extension follows if it fits: further absent nodes in the same form, and then the ranks of
- * the sender and of each absent node. They are a mode (1), and with {@link #LISTED} one byte for
- * each key in ascending order.
+ * <p>An extension follows if it fits, which an older release ignores (see HolderReportTest):
+ * further absent nodes in the same form, and then the ranks of the sender and of each absent node.
+ * They are a mode (1), and with {@link #LISTED} one byte for each key in ascending order.
  *
  * @param cards the host's own addresses on each link where clients' packets may arrive
  * @param draining the IPs that it has lost, and whose connections it still serves

@@ -5,9 +5,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the kernel does with a packet of an unknown connection that arrives on {@code link}. The
- * packet goes round the ring, and then down the chain of {@code Ranks}. The TTL counts the hops,
- * and each copy lowers it by one:
+ * One forwarding rule: what the kernel does with a packet of an unknown connection that arrives on
+ * {@code link}. {@code Rings} computes it, and the daemon writes it to nftables.
+ *
+ * <p>Suppose that the packet arrives at n3, and belongs to n1 or n2. It goes round the <i>ring</i>
+ * of the nodes that hold connections, and then down the <i>chain</i> that leads to those without a
+ * speaker. The search must end, or a packet that nobody knows would circle, and its client would
+ * get no reset. So the packet's TTL counts the hops, and each copy lowers it by one:
  *
  * <ol>
  *   <li>A TTL above {@link #ttlMax} becomes {@link #TTL_BASE} + {@code size}.

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * An IP with the setting {@code connections}.
+ * An IP whose connections are drained or reset, with all that the core needs to know about it from
+ * the plan. It is built once for each plan, so that no step has to look the rule up or compute the
+ * key again.
  *
  * @param key its name in a {@link HolderReport}
  * @param managed whether the speaker puts the address on the host, so that it expires without one
@@ -39,7 +41,10 @@ public record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed
     return rule.drain().toNanos();
   }
 
-  /** Returns how long a host serves its connections after its speaker has stopped. */
+  /**
+   * Returns how long a host serves its connections after its speaker has stopped. A managed address
+   * expires after five minutes at most, and the connections end with it.
+   */
   public long afterStopNanos() {
     return managed ? Math.min(drainNanos(), ADDRESS_NANOS_MAX) : drainNanos();
   }

@@ -10,7 +10,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the edges that keep connections tell the core. The collections must not be modified. */
+/**
+ * What the edges that keep connections tell the core, inside an {@code Event.KernelReported}. The
+ * core is a pure function and cannot look at the kernel, so this is its only way to learn that a
+ * rule applies, that a connection has closed, or that a host answers. Most are replies to a {@link
+ * KernelRequest}. The collections must not be modified.
+ */
 public sealed interface KernelReport {
   /**
    * What this host can do; reported once the settings ask for it, and on each change.

@@ -5,7 +5,12 @@ import dev.starling.membership.MemberId;
 import java.util.Map;
 import java.util.Set;
 
-/** What the core asks of the edges that keep connections. The collections must not be modified. */
+/**
+ * What the core asks of the edges that keep connections, inside an {@code Effect.AskKernel}. The
+ * core is a pure function, so it only describes the rules, probes and resets that it wants. The
+ * daemon's threads carry them out, or a simulation does, and answer with a {@link KernelReport}.
+ * The collections must not be modified.
+ */
 public sealed interface KernelRequest {
   /**
    * Replace all forwarding rules, then report {@link KernelReport.Applied}. The core repeats the

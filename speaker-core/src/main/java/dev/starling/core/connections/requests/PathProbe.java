@@ -3,7 +3,12 @@ package dev.starling.core.connections.requests;
 import dev.starling.election.ServiceIp;
 
 /**
- * A test of the forwarding path to a peer and back. All addresses are of one family.
+ * A test of the forwarding path to a peer and back. The core's {@code PathTests} asks for it, and
+ * the kernel's edge sends it.
+ *
+ * <p>A packet that n1 forwards to n2 has a client's IP address but n1's MAC address, and some
+ * switches and firewalls drop that. A ping would pass them. So the probe looks like such a packet,
+ * and goes through the rules of both hosts. All addresses are of one family.
  *
  * @param token makes the peer's rules return the probe
  * @param own the address to which the peer forwards

@@ -5,9 +5,15 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * The flows of one service IP, each with a mark. A flow is the client's address, the client's port
- * and the service's port, in network order. The table changes in place and has no object for each
- * flow, so 100,000 flows do not lengthen a garbage collection.
+ * A hash table of the flows of one service IP, each with a mark that its user defines. A
+ * <i>flow</i> is one TCP connection: the client's address, the client's port and the service's
+ * port, in network order.
+ *
+ * <p>A node lists up to 100,000 flows of its own, and keeps twice as many for its peers, so that
+ * their clients can be woken after a death. A map would need several objects for each. Those would
+ * lengthen every garbage collection, and a speaker that pauses for too long loses its lease and
+ * stops answering. So the table is four arrays that change in place. The flows have the indices 0
+ * to {@code size() - 1}.
  */
 final class FlowTable {
   private static final int CAPACITY_MIN = 4;

@@ -9,8 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message of the replication. On the wire: {@code C} where the core's messages have their
- * version, the kind (1 byte), the stream (4), the number (4), and the sections.
+ * One message of the replication, in which n1 keeps its successor n2 informed of its open
+ * connections, so that n2 can wake their clients if n1 dies. n1 sends the connections that have
+ * opened and closed, and n2 acknowledges each message. The numbers let n2 notice a gap, after which
+ * its copy would be wrong for good, and ask for the whole list again.
+ *
+ * <p>On the wire: {@code C} where the core's messages have their version, the kind (1 byte), the
+ * stream (4), the number (4), and the sections.
  *
  * @param kind a receiver ignores a kind that it does not know
  * @param stream rises each time that the sender begins again with its whole list

@@ -12,8 +12,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one replica is sent: the whole list, then its changes. One message is in flight at a time,
- * so a slow replica or link slows the sender, and no queue grows.
+ * What one replica is sent: this node's whole list of connections, then its changes. A
+ * <i>replica</i> is a peer that keeps a copy, to wake the clients if this node dies.
+ *
+ * <p>Suppose that n1 has 100,000 connections, and n2 is slow. If n1 sent all at once, the messages
+ * would fill the socket buffer that the heartbeats share, and a healthy node could be suspected. So
+ * one message is in flight at a time, and is repeated until n2 acknowledges it. A slow replica or
+ * link slows the sender, and no queue grows. See {@code
+ * ReplicationSimTest.afterAnyFaultsEachReplicaHasExactlyTheListOfFiveSecondsAgo}.
  */
 final class ListStream {
   /** The group retransmits by itself, except across a change of the view. */

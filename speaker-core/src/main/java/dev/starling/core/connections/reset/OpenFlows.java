@@ -4,7 +4,11 @@ import dev.starling.election.ServiceIp;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** The connections that are open on this host. */
+/**
+ * Lists the TCP connections that are open on this host. The daemon asks the kernel, and a test
+ * supplies its own list. {@link Replication} sends the list to peers, and {@link Waking} reads it
+ * so as never to reset a connection that this host serves.
+ */
 @FunctionalInterface
 public interface OpenFlows {
   /**

@@ -12,7 +12,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** This node's connections, and for each one the replicas that have not been told its state. */
+/**
+ * This node's connections, and for each one the replicas that have not been told its state. A
+ * <i>replica</i> is a peer that keeps a copy of the list, to wake the clients if this node dies.
+ *
+ * <p>The kernel's list is read every 3 s. Suppose that n1 has 100,000 connections, of which ten
+ * have changed. This class compares the new list with the last, so that n1 sends ten entries and
+ * not all ({@code ReplicationSimTest.onlyDifferencesAreSent}). Each connection has one bit for each
+ * replica in place of a queue, so a slow replica needs no more memory than a prompt one.
+ *
+ * <p>A listing that fails midway closes nothing. Otherwise the replica would forget live
+ * connections, whose clients would hang after a death ({@code
+ * ReplicationSimTest.aFailedListingClosesNothing}).
+ */
 final class OwnFlows {
   /** A mark's low bits stand for the IP's replicas; a set bit is a change to send. */
   private static final int UNSENT = (1 << Hop.SIZE_MAX) - 1;

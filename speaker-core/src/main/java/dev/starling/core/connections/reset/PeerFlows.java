@@ -9,8 +9,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy of one node's list. A new stream replaces flows only once it is complete, and an IP that
- * the node stops sending only grows old: the node may have lost the IP because it is failing.
+ * This node's copy of one peer's list of connections. If that peer dies, the copy is all that tells
+ * whose clients to wake.
+ *
+ * <p>A failing node often does something else first. Suppose that n1 loses its link, releases its
+ * IPs, tells n2 that it has nothing more to send, and dies. Had n2 dropped the copy, the clients
+ * would hang. So an IP that n1 stops sending only grows <i>old</i>, and expires later ({@code
+ * ReplicationSimTest.anOwnerThatReleasesItsIpsJustBeforeItDiesLeavesItsList}). Likewise, when n1
+ * begins a new <i>stream</i> with its whole list, the earlier flows stay until that stream is
+ * complete ({@code anOwnerThatDiesWhileItResendsLeavesItsList}).
+ *
+ * <p>An old copy may name connections that have since closed, and whose ports are in use again. Its
+ * clients are only prompted, and get no RST from the list.
  */
 final class PeerFlows {
   /** The core remembers a node that drains nothing for 70 s. */

@@ -16,7 +16,20 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** Sends this node's connections to its replicas, and keeps the lists that other nodes send. */
+/**
+ * Sends this node's list of connections to its replicas, and keeps the lists that other nodes send.
+ * A <i>replica</i> is a peer that would take this node's IPs over.
+ *
+ * <p>Suppose that n1 loses power while a client waits for data. The client sends nothing, so it
+ * would hang until its own timeout. n2 can wake it, but only if it knows the connection, and n1 can
+ * no longer be asked. So n1 lists its connections every 3 s, and sends n2 the changes. After the
+ * death, {@link #takeOver} turns n2's copy into a {@link Waking}. The copy lags by 5 s at most
+ * ({@code ReplicationSimTest.afterAnyFaultsEachReplicaHasExactlyTheListOfFiveSecondsAgo}).
+ *
+ * <p>Clients decide how many connections there are, so the lists have fixed limits, and the
+ * messages are paced. Otherwise a flood of connections could exhaust the heap, or crowd out the
+ * heartbeats ({@code bothLimitsHoldAndARefusedListIsSentAgain}). For one thread.
+ */
 public final class Replication {
   /** The most connections of its own that a node lists. */
   public static final int LISTED_MAX = 100_000;
@@ -174,7 +187,11 @@ public final class Replication {
     }
   }
 
-  /** Takes a dead node's connections to {@code ips} out of its list, to wake their clients. */
+  /**
+   * Takes a dead node's connections to {@code ips} out of its list, to wake their clients. No RST
+   * goes to a connection that a member lists, nor to any once the node's speaker is back ({@code
+   * ReplicationSimTest.aNodeThatReturnsKeepsItsRemainingConnections}).
+   */
   public Waking takeOver(String node, Set<ServiceIp> ips, long nowNanos) {
     long hash = MemberId.hash(node);
     return take(

@@ -13,11 +13,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Wakes the clients of some connections. Each is sent a <i>tickle</i>, a SYN-ACK, and replies with
- * an ACK that tells the sequence number for a RST. A tickle alone harms no live connection, and the
- * owner's kernel usually answers the ACK of a dead one.
+ * Wakes the clients of some connections whose host is dead or has given their IP up.
  *
- * <p>A client may limit its replies, so the rounds go on while they bring new answers.
+ * <p>Suppose that n1 has died, and a client waits for its data. n2 knows the connection from n1's
+ * list, but a client accepts a RST only with the exact sequence number, which the list lacks. So n2
+ * sends a <i>tickle</i>, a SYN-ACK. The client replies with an ACK that tells the number, n2
+ * answers with the RST, and the client reconnects. Without that it would hang until its own
+ * timeout.
+ *
+ * <p>A tickle alone harms no live connection, and the owner's kernel usually answers the ACK of a
+ * dead one. A RST is final, so this class allows one only if the list was recent, and the
+ * connection is neither open here, nor listed by a member, nor opened anew ({@code
+ * ReplicationSimTest.aConnectionThatIsOpenHereOrOnAMemberOrAnewIsNotReset}).
+ *
+ * <p>A client may limit its replies, so the tickles go out in rounds, for as long as they bring new
+ * answers ({@code theRoundsGoOnWhileTheyBringAnswers}).
  */
 public final class Waking {
   /** The time between two calls of {@link #tick}. */

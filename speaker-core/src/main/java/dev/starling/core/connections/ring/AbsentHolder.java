@@ -14,7 +14,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A node whose speaker has left the view. {@link PeerHolders} tells it what happens next. */
+/**
+ * A node whose speaker has left the view, and whose host may still have open connections. {@link
+ * PeerHolders} keeps one for each such node, and tells it what happens next.
+ *
+ * <p>Suppose that n1's speaker stops or crashes during a download, and n2 takes the IP over. n1's
+ * kernel and server still run. If n2 forgot n1 with the view, it would reset the download. So n2
+ * keeps n1's last report here, and passes packets to n1 until the drain time is over or the host is
+ * found dead. See {@code RingSimTest.speakersMayStopCrashAndRestartInAnyOrder}.
+ *
+ * <p>At first n1 stays in the <i>ring</i>, in which each holder passes unknown packets to the next.
+ * {@link RingExits} then takes it out, and it is only a <i>tail</i>, which gets the packets that no
+ * member of the ring knows. The record also outlasts n1's return by a moment, because the other
+ * members put n1 back into their rings at different times.
+ */
 public final class AbsentHolder {
   /** A host that is shut down this long after its speaker still has its clients woken. */
   private static final long REMEMBERED_NANOS = 60_000_000_000L;
@@ -56,12 +69,13 @@ public final class AbsentHolder {
   final Exit exit;
   final long sinceNanos;
 
-  /** The IPs whose connections it may still have, with the end of each drain. */
+  /** The keys of the IPs whose connections it may still have, with the end of each drain. */
   public final Map<Integer, Long> held = new HashMap<>();
 
   /** What it held when it fell silent; the cause may be this node's own port. */
   private final Map<Integer, Long> suspended = new HashMap<>();
 
+  /** The IPs for which this node has asked to reset its connections, after its death. */
   public final Set<ServiceIp> reset = new HashSet<>();
 
   /** The members that have corrected the report. Two would otherwise swap theirs for ever. */
@@ -129,6 +143,10 @@ public final class AbsentHolder {
     }
   }
 
+  /**
+   * Follows whether the same speaker is in the view again, as after a partition. If it had left the
+   * ring by then, its rules may be out of date, and it is <i>rejoining</i>.
+   */
   void followMerge(Collection<MemberId> speakers, boolean reported) {
     boolean back = speakers.contains(speaker);
     rejoining = back && (isMerged() ? rejoining : ownReportAtExit == null);
@@ -152,7 +170,11 @@ public final class AbsentHolder {
     held.replaceAll((_, until) -> Instants.later(until, untilNanos));
   }
 
-  /** Returns whether to forget it. The rule of a stalled member reaches it only as a tail. */
+  /**
+   * Puts off the end of a node that has returned. Say that n1 returns while n2 is stalled. n2's
+   * rule lacks n1, so its packets reach n1 only as the tail of another member. If that member
+   * forgot the tail after the usual second, the ring would reset n1's connections.
+   */
   void awaitStalledMembers(boolean anyStalled, long nowNanos) {
     if (missed && Instants.hasCome(forgetNanos, nowNanos)) {
       missed = anyStalled;
@@ -165,7 +187,11 @@ public final class AbsentHolder {
     return Instants.hasCome(forgetNanos, nowNanos);
   }
 
-  /** Follows its host's life and the time, and returns when the next call is due. */
+  /**
+   * Follows its host's life and the time, and returns when the next call is due. A dead host holds
+   * nothing. If it answers again before its speaker is ready, its port may merely have been down,
+   * so it gets its drains back.
+   */
   long update(boolean dead, boolean ready, long nowNanos) {
     if (dead && !isDead()) {
       life = HostLife.DEAD;
@@ -221,12 +247,20 @@ public final class AbsentHolder {
         node, report.rank(key), wasDead() ? Ranks.Presence.WAS_DEAD : Ranks.Presence.AWAY);
   }
 
+  /**
+   * Whether this report, which a member has passed on, is newer than the {@code known} one for an
+   * IP: it adds the IP, or it is from a later departure and has another rank.
+   */
   boolean supersedes(AbsentHolder known, int key) {
     boolean later = sinceNanos - known.sinceNanos > Delays.SKEW_NANOS;
     return report.holds(key)
         && (!known.report.holds(key) || (later && report.rank(key) != known.report.rank(key)));
   }
 
+  /**
+   * Whether its last rule leads to {@code other}, because it saw that node leave before it left
+   * itself.
+   */
   boolean hasTailFor(AbsentHolder other) {
     return exit == Exit.UP_TO_DATE && sinceNanos - other.sinceNanos > 0;
   }
@@ -241,6 +275,10 @@ public final class AbsentHolder {
     return ownReportAtExit != null;
   }
 
+  /**
+   * Whether it still belongs in the IP's ring. If this node joined that ring only after the
+   * departure, the absent host's rule does not lead here.
+   */
   boolean isInRing(int key) {
     return awaitsReport() || (ownReportAtExit != null && ownReportAtExit.holds(key));
   }

@@ -8,7 +8,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who drains what. Immutable.
+ * Who drains what: the core's account of the connections that outlive a move. {@code
+ * ConnectionSummary} writes it, and the status and the metrics show it. From it {@code starling
+ * drain} learns when a node's last connection has closed, so that the host can be shut down.
+ * Immutable.
  *
  * @param draining the IPs that this node has lost, and whose connections it still serves
  * @param peers for each IP, the other members that drain it

@@ -5,8 +5,23 @@ import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 
 /**
- * Decides whether this node's own port may explain the silence of its peers. Such a node keeps its
- * rules, because routers and clients send to it again before it has rejoined the group.
+ * Decides whether this node's own port may explain the silence of its peers.
+ *
+ * <p>Suppose that n1 loses its cable for ten seconds, while n2 and n3 have connections to an IP
+ * that all three announce by BGP. To n1, both hosts look dead. If it believed that, it would remove
+ * its rules. When the cable returns, the router sends to n1 again before n1 has rejoined the group,
+ * and n1 would reset the connections of n2 and n3. So a node that is <i>cut off</i> takes no host
+ * for dead, and remembers the absent holders for as long as that lasts. See {@code
+ * RingSimTest.aNextHopThatReturnsFromAnOutageResetsNothing} and {@code
+ * routed-host-regains-its-cable.txt}.
+ *
+ * <p>A node is cut off if no witness and no neighbour answers. It also is if it is alone, no probed
+ * host answers, and its BGP sessions are all down or prove nothing: a session stays up for its hold
+ * time behind a dead port, and several peers that vanish together suggest such a port.
+ *
+ * <p>Meanwhile the peers take n1 for dead and change their own rules. What n1 remembers is then
+ * <i>outdated</i>, and it drops unknown packets until the peers have reported again ({@code
+ * returning-host-awaits-reports.txt}).
  */
 public final class CutOff {
   /** A BGP session notices a dead port within the usual hold time. */

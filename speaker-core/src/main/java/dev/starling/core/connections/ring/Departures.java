@@ -15,8 +15,18 @@ import java.util.function.Predicate;
 
 /**
  * Decides when to wake the clients that a node leaves behind once it neither serves nor drains an
- * IP. That node prompts them, the next owner does so from its list, and every node prompts its own
- * programs. A prompt ends only a connection whose packets no longer reach its host.
+ * IP.
+ *
+ * <p>Suppose that an IP moves from n1 to n2, and n1's drain ends while an idle client is still
+ * connected. That client's packets no longer reach n1, but it sends none, and would wait for ever.
+ * So it gets a <i>prompt</i>, a packet that makes it reply; n2 answers the reply with a reset, and
+ * the client reconnects. n1 prompts its own clients, n2 does so from its copy of n1's list, and
+ * every node prompts the programs on its own host. See WakingSimTest.
+ *
+ * <p>A prompt ends only a connection whose packets no longer reach its host. So it waits until the
+ * clients send to the next owner; an earlier reply would still go to n1, and change nothing. It
+ * waits longer for a node that has vanished but may return, whose connections would then work again
+ * ({@code WakingSimTest.aCrashedSpeakerOnALiveHostHasTimeToReturn}).
  */
 public final class Departures {
   /** By then the clients send to the next owner, and the rings have dropped the node. */
@@ -103,6 +113,7 @@ public final class Departures {
     return idle;
   }
 
+  /** Starts the wait for each host that has left the IP, and cancels it for one that is back. */
   private static void move(Followed ip, Place place, Predicate<String> vanished, long nowNanos) {
     for (String host : ip.place.hosts) {
       if (!place.hosts.contains(host)) {
@@ -116,6 +127,10 @@ public final class Departures {
     ip.place = place;
   }
 
+  /**
+   * Sends the requests for the nodes whose wait is over. The connections of a dead host get resets
+   * elsewhere, so for it only the local programs are prompted.
+   */
   private void request(
       Map<String, Set<ServiceIp>> due,
       Map<ServiceIp, Place> places,

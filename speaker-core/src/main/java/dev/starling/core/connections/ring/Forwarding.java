@@ -24,7 +24,22 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the forwarding rules to the kernel, renews them, and holds a claim until they apply. */
+/**
+ * Sends the forwarding rules to the kernel, renews them, and holds a claim until they apply.
+ *
+ * <p>Suppose that an IP moves from n1 to n2 during a download. n2 needs a rule that passes the
+ * download's packets to n1. If n2 announced the IP first, a packet could arrive before the rule,
+ * and n2's kernel would reset the connection. So the claim waits in the {@link #gate} for the
+ * kernel's confirmation ({@code
+ * ConnectionsSimTest.aSlowKernelDelaysAPlannedMoveAndBreaksNoConnection}). If n1's host may be
+ * dead, clients are without service already, and the wait is much shorter ({@code
+ * RingSimTest.aSlowKernelHardlyDelaysTheFailoverFromADeadHost}).
+ *
+ * <p>Each rule has a lifetime, and is renewed every second. It must outlast a restart of the
+ * speaker, but a host whose speaker never returns must not forward for ever. A rule that leads to
+ * an older holder lasts for the whole drain time, since it may be the only way to that holder's
+ * connections ({@code ConnectionsSimTest.theRulesOfDeadSpeakersExpireWithTheDrain}).
+ */
 public final class Forwarding {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final int LIFETIME_SECONDS = 5;
@@ -42,7 +57,10 @@ public final class Forwarding {
   private long renewNanos = Instants.NEVER;
   private boolean urgent;
   private boolean claiming;
+
+  /** Whether this node forwarded nothing when it was asked to drain or stop. */
   private boolean idleAtStop;
+
   private boolean anyActiveActive;
   private long drainNanos;
 
@@ -73,8 +91,9 @@ public final class Forwarding {
   }
 
   /**
-   * Returns how long the rules of a balanced IP last without renewal. A host that still gets its
-   * packets would otherwise reset the connections of all other nodes.
+   * Returns how long the rules last without renewal if several nodes serve an IP. A client that has
+   * missed the next announcement still sends to this host, which would otherwise reset its
+   * connections to all other nodes.
    */
   public long activeActiveNanos() {
     return Math.max(drainNanos, lifetimeNanos() + NEIGHBOUR_NANOS);
@@ -116,6 +135,7 @@ public final class Forwarding {
     return unchanged;
   }
 
+  /** Sends new rules or a renewal, and starts the timeout of the claims that wait for them. */
   public void sendIfDue(long nowNanos, StepEffects out) {
     if (Instants.hasCome(renewNanos, nowNanos)) {
       // After a crash or a slow restart, the older holders must stay within reach.

@@ -6,7 +6,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides from the probes which hosts are dead. It counts misses too, so a pause proves nothing.
+ * Decides from ARP and NDP probes which hosts are dead. The group only knows whether a
+ * <i>speaker</i> is there, and a host serves its connections without one.
+ *
+ * <p>Suppose that n1 has left the view. If only its speaker has crashed, n2 must go on passing
+ * packets to it. If it has lost power, those packets vanish, together with any that n1 should pass
+ * on, and its clients need a reset. The probes tell these cases apart. They also pass a firewall
+ * that drops all IP packets ({@code firewall-empties-the-ring.txt}).
+ *
+ * <p>A wrong verdict breaks live connections. So it needs 2 s of silence, and also ten misses in a
+ * row: time alone would condemn a host when this node has paused and sent no probe. See {@code
+ * ConnectionsSimTest.aPortThatPassesNothingForAMomentBreaksNoConnection} and {@code
+ * theClientsOfADeadHostAreWokenAfterTwoSecondsAndNoOthers}.
  */
 public final class HostSilence {
   /** Outlasts a live migration or a port's failover. */

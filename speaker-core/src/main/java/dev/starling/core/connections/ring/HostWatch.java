@@ -15,7 +15,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the edge which hosts to probe, and whose connections to count. */
+/**
+ * Tells the kernel's edge which hosts to probe, and whose connections to count.
+ *
+ * <p>Suppose that n1 drains an IP that n2 owns. n1 must count its connections to the IP, or the
+ * drain would always take its whole time. n2 must probe n1's host: if n1 loses power, n2 would
+ * otherwise go on passing packets to it, and never wake its clients. So this node probes each peer
+ * that drains one of its IPs, and each node whose speaker is gone. {@link HostSilence} judges the
+ * replies. With no drain and no absent node, nothing is probed or counted. See {@code
+ * ConnectionsSimTest.theClientsOfADeadHostAreWokenAfterTwoSecondsAndNoOthers}.
+ */
 public final class HostWatch {
   private final PeerHolders peers;
   private final HostSilence silence;
@@ -26,6 +35,10 @@ public final class HostWatch {
     this.silence = silence;
   }
 
+  /**
+   * Sends a request if it differs from the last. A host is probed once on each shared link, by IPv4
+   * if it has such an address.
+   */
   public void update(
       @Nullable HolderReport own,
       KernelReport.Support support,

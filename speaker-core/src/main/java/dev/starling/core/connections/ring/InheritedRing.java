@@ -6,9 +6,15 @@ import dev.starling.election.ServiceIp;
 import java.util.Set;
 
 /**
- * The rings of balanced IPs that an earlier speaker has left in the kernel. After a restart of all
- * speakers without their files, only those rules know the other holders. They therefore stay until
- * the peers are back.
+ * Leaves the forwarding rules of this host's previous speaker in force while they know more than
+ * the new speaker does. This concerns IPs that several nodes serve at once.
+ *
+ * <p>Suppose that n1, n2 and n3 all have connections to such an IP, and all three speakers restart
+ * without their stored files. n1's starts first. No peer can tell it of the other holders, so it
+ * would compute no rule, and n1 would reset the connections whose packets need the ring. But the
+ * old rules in its kernel still lead to n2 and n3. They therefore stay until the peers are back,
+ * for 8 s at most, or until this node needs a rule that they lack. See {@code
+ * BalanceSimTest.aRestartOfAnySpeakersMovesNoBucket}.
  */
 public final class InheritedRing {
   /** It ends before a flow divider stops waiting for the path probes, which need new rules. */

@@ -20,7 +20,21 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which IPs this node drains after it has lost them, and when each drain ends. */
+/**
+ * Keeps the <i>drains</i> of this node, and decides when each ends. A drain is an IP that the node
+ * has lost, but whose open connections it still serves.
+ *
+ * <p>Suppose that an IP moves from n1 to n2 during a download. While n1 drains, it keeps the
+ * address, and n2 passes the download's packets to it. The drain ends when the last connection has
+ * closed or its time is up, or for another {@link End}. Without an end n1 would keep the address
+ * for ever, and the service's {@code onRelease} would never run. See {@code
+ * ConnectionsSimTest.aDrainEndsAtItsTimeAndWakesTheClients} and {@code
+ * aDrainEndsEarlyIfTheNextOwnerCannotForward}.
+ *
+ * <p>After a drain the IP <i>lingers</i>: n1 serves it no more, but keeps its forwarding rule for a
+ * moment. The peers learn of the end only from n1's next report, and until then they send it
+ * packets that belong to other holders.
+ */
 public final class LocalDrains {
   /** Clients may open connections here until the successor's last gratuitous ARP, at 3.3 s. */
   private static final long SHORTEST_NANOS = 3_500_000_000L;
@@ -47,15 +61,29 @@ public final class LocalDrains {
     }
   }
 
+  /**
+   * An IP that lingers.
+   *
+   * @param wakes whether its drain has expired, and its remaining clients are to be woken. Nothing
+   *     prolongs such an IP
+   */
   private record Ended(long untilNanos, boolean wakes) {}
 
   private final SortedMap<ServiceIp, Drain> draining = new TreeMap<>();
   private final Map<ServiceIp, Ended> lingering = new HashMap<>();
+
+  /** When each unreachable drain ends. */
   private final Map<ServiceIp, Long> cutOffNanos = new HashMap<>();
+
+  /** The inherited drains, whose beginning is not in the log. */
   private final Set<ServiceIp> unlogged = new HashSet<>();
+
+  /** The drains whose last count found no connection, late enough to end them. */
   private final Set<ServiceIp> empty = new HashSet<>();
 
+  /** The IPs that still had to linger at the last look. */
   private final Set<ServiceIp> prolonged = new HashSet<>();
+
   private Map<ServiceIp, Long> recalledNanos = Map.of();
   private long broken;
 

@@ -11,7 +11,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Has the edge store each change of the {@link RingMemory}, because a crash gives no warning. */
+/**
+ * Has the edge store the {@link RingMemory}, from which this host's next speaker learns who holds
+ * connections.
+ *
+ * <p>Suppose that n1 drains an IP of n2, and both speakers restart at once. No running speaker then
+ * knows of n1's connections, and n2's new speaker would reset them. With the stored memory it
+ * passes their packets on as before, and n1's drain keeps its deadline. Each change is stored,
+ * because a crash gives no warning. A speaker that has not taken over from its predecessor stores
+ * nothing, since it would overwrite better knowledge. See {@code
+ * RingSimTest.speakersMayStopCrashAndRestartInAnyOrder} and {@code
+ * aDrainKeepsItsTimeThroughARestart}.
+ */
 public final class MemoryRequests {
   private final String node;
   private final PeerHolders peers;

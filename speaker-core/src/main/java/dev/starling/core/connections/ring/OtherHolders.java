@@ -11,7 +11,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Lists, for the status, the other nodes that may have connections to each IP. */
+/**
+ * Lists, for the status, the other nodes that may have connections to each IP.
+ *
+ * <p>Suppose that n1's speaker has stopped, and n2 passes packets on to its host. n1 can report
+ * nothing, so only n2's status can tell an operator that switching n1 off would break connections.
+ * The peers' reports name an IP by a key, which this class turns back into the plan's IP. No rule
+ * depends on the lists.
+ */
 public final class OtherHolders {
   /** The members that drain each IP. */
   public final Map<ServiceIp, List<String>> draining = new HashMap<>();

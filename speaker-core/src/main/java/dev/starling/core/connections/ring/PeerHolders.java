@@ -29,7 +29,29 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The members' reports, and the last report of each node whose speaker is gone. */
+/**
+ * What this node knows of the other <i>holders</i>, the nodes that may have connections to an IP.
+ * It has each member's {@link HolderReport}, and an {@link AbsentHolder} with the last report of
+ * each node whose speaker is gone. The forwarding rules are computed from it, so a holder that is
+ * missing here has its connections reset.
+ *
+ * <p>Suppose that n1 drains an IP, and its speaker stops. Its host goes on serving a download, but
+ * is in no view. This node learns of such a holder in one of three ways:
+ *
+ * <p><b>It saw n1 leave,</b> and keeps n1's last report.
+ *
+ * <p><b>A member tells it.</b> If n2 starts after n1 has left, or was cut off meanwhile, n3 adds
+ * n1's last report to its own ({@code
+ * RingSimTest.aNodeThatRejoinsLearnsOfAHolderWhoseSpeakerHasLeftMeanwhile}). In the same way n1's
+ * next speaker learns what its own host holds.
+ *
+ * <p><b>It reads its stored file,</b> if all speakers have restarted. A peer that was running when
+ * the file was written may have taken any IP since, so it is <i>assumed</i> to hold all of them
+ * ({@code RingSimTest.speakersMayStopCrashAndRestartInAnyOrder}).
+ *
+ * <p>A speaker is <i>ready</i> once it has taken over from its predecessor. Until then its report
+ * is incomplete, so its node still counts as absent, with the predecessor's report.
+ */
 public final class PeerHolders {
   private static final int ABSENT_MAX = 16;
 
@@ -46,6 +68,8 @@ public final class PeerHolders {
   private final Map<String, MemberId> speakers = new HashMap<>();
   private final Set<MemberId> stalled = new HashSet<>();
   private @Nullable AbsentHolder predecessor;
+
+  /** Whether a file or a peer has told this speaker of its host's past. */
   private boolean informed;
 
   public PeerHolders(String self, MemberTable members) {
@@ -131,6 +155,10 @@ public final class PeerHolders {
     markMissed();
   }
 
+  /**
+   * Returns how much a speaker that has just left can have known, which tells what its last rule
+   * covers.
+   */
   private Exit exitOf(@Nullable MemberId speaker) {
     if (stalled.contains(speaker)) {
       return Exit.STALLED;
@@ -138,13 +166,20 @@ public final class PeerHolders {
     return members.previous().unconfirmed().contains(speaker) ? Exit.BEHIND : Exit.UP_TO_DATE;
   }
 
+  /**
+   * A stalled member cannot put a node that has returned into its ring, so that node stays a tail.
+   */
   private void markMissed() {
     if (isAnyStalled()) {
       absent.stream().filter(it -> isReady(it.node)).forEach(AbsentHolder::missedByMember);
     }
   }
 
-  /** Returns the absent holders of which a member knows more than this node. */
+  /**
+   * Returns the absent holders of which a member knows more than this node. A starting speaker
+   * believes the member about every departure that it did not see. A running one accepts a
+   * correction only after a reunion, and once from each member.
+   */
   private List<AbsentHolder> learnFrom(
       String peer, HolderReport report, boolean starting, Collection<KeptIp> ips, long nowNanos) {
     List<AbsentHolder> news = new ArrayList<>();
@@ -222,7 +257,11 @@ public final class PeerHolders {
     return Stream.concat(gone, present.limit(ABSENT_MAX));
   }
 
-  /** A member that has dropped the setting removes its addresses, so its clients would hang. */
+  /**
+   * Forgets a node that is back without the setting. It removes its addresses, so clients whose
+   * packets went there would hang ({@code
+   * ConnectionsSimTest.aNodeThatDropsTheSettingGetsNoMorePackets}).
+   */
   public void forgetDisabled(Predicate<String> settled) {
     absent.removeIf(
         it -> settled.test(it.node) && !live().containsKey(it.node) && members.hasAllFields());
@@ -254,8 +293,11 @@ public final class PeerHolders {
   }
 
   /**
-   * Whether the node stays a mere tail for now. The smaller side has no ring without the others,
-   * and a starting speaker belongs to neither side.
+   * Whether a node that has just merged stays a mere tail for now. Say that n3 was cut off from n1
+   * and n2. Its rules do not know their ring, and would end a search early, so they put it into the
+   * ring only after it has had time to learn. n3 itself must use them at once, since it has no ring
+   * without them. So only the larger side waits. A starting speaker belongs to neither side ({@code
+   * restart-while-a-holder-merges.txt}).
    */
   boolean isRejoining(String node) {
     for (AbsentHolder each : absent) {
@@ -293,6 +335,7 @@ public final class PeerHolders {
         .count();
   }
 
+  /** Whether a node, which must be a member, still has its record as an absent holder. */
   boolean hasJustReturned(String node) {
     for (AbsentHolder each : absent) {
       if (each.node.equals(node)) {
@@ -309,10 +352,12 @@ public final class PeerHolders {
             .anyMatch(it -> !it.equals(self) && !isReady(it) && !members.votesOnly(it));
   }
 
+  /** Whether every ready member can pass packets on. */
   public boolean allForward() {
     return live().values().stream().allMatch(it -> !it.ready() || it.forwards());
   }
 
+  /** Whether the node's speaker is a member, and has taken over from its predecessor. */
   public boolean isReady(String node) {
     HolderReport report = live().get(node);
     return report != null && report.ready();

@@ -12,9 +12,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's place among the holders of each IP, in the order in which they joined. Each holder's
- * rule leads to the next older one. A new holder goes to the front of that <i>chain</i>, so the
- * rules of hosts without a speaker skip nobody, although they cannot change.
+ * This node's place among the holders of each IP, in the order in which they joined. The oldest has
+ * rank 0. A <i>holder</i> is a node that may have connections to the IP.
+ *
+ * <p>Suppose that an IP has moved from n1 to n2 and on to n3, and that the speakers of n1 and n2
+ * then stop. Both hosts still serve connections, but their rules cannot change. A packet that n3
+ * does not know must still visit both. So each holder's rule leads to the next older one: n3 to n2,
+ * and n2 to n1. A new holder goes to the front of that <i>chain</i>, so no existing rule has to
+ * change, and none skips anybody. With an order by name, a newcomer could fall between two such
+ * hosts and be skipped, and its connections would be reset. See {@code
+ * RingSimTest.speakersMayStopCrashAndRestartInAnyOrder}.
+ *
+ * <p>A node whose own connections have ended stays in the chain while it links a younger host
+ * without a speaker to an older holder. A new speaker keeps its host's place while the peers' rules
+ * still enter the chain there. If it went to the front, packets would circle among the younger
+ * holders and never reach an older one ({@code sick-link-returns.txt}).
  */
 public final class Ranks {
   static final int RANK_MAX = 255;

@@ -8,7 +8,21 @@ import dev.starling.core.ownership.Assignment;
 import dev.starling.election.NodeFacts;
 import java.util.SortedMap;
 
-/** Tells from one election whether the packets of a drained connection still reach this node. */
+/**
+ * Tells from one election whether the packets of a drained connection still reach this node.
+ *
+ * <p>Suppose that n1 drains an IP, and the new owner n2 cannot forward packets, or shares no
+ * segment with n1. n1's clients then never reach it again. Its connections stay in the kernel, so
+ * the drain would run for its whole time, and delay the service's {@code onRelease} for nothing.
+ * The same holds if n1 is on the small side of a partition, where the other side has elected an
+ * owner. Such a drain ends after a short wait. See {@code
+ * ConnectionsSimTest.aDrainEndsEarlyIfTheNextOwnerCannotForward} and {@code
+ * anOwnerThatStaysCutOffEndsItsDrain}.
+ *
+ * <p>Ending a drain breaks its connections, so an IP without an owner counts as unreachable only if
+ * nothing else explains that. A peer that has merely stopped or restarts is no other side of a
+ * partition ({@code drain-beside-a-stopped-peer.txt}, {@code drain-beside-a-long-restart.txt}).
+ */
 public record Reachability(
     String node,
     MemberTable members,

@@ -5,7 +5,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** This speaker's {@link HolderReport} as a field of its description, encoded once per change. */
+/**
+ * This speaker's {@link HolderReport} as a field of its description, the one message in which it
+ * tells its peers all about itself.
+ *
+ * <p>That message has a limit, and the report grows with the number of IPs. If n1 held very many,
+ * an uncut report would crowd out the other parts' fields, or exceed the limit. So the report gets
+ * half of the free room, and leaves out the IPs that do not fit. {@link #keysMax} tells how many
+ * do, so that the status can warn of the rest. The bytes are kept until the report or the room
+ * changes, because encoding 1,000 IPs for each description would slow every step. See {@code
+ * HolderReportTest.theRanksTakeNoRoomFromAThousandKeys}.
+ */
 public final class ReportField {
   private @Nullable HolderReport report;
   private @Nullable List<Byte> field;

@@ -5,13 +5,34 @@ import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import java.util.List;
 
-/** Decides when each absent holder leaves the ring, and is only a tail. */
+/**
+ * Decides when each absent holder leaves the ring, and is only a tail.
+ *
+ * <p>In the <i>ring</i>, each node that may have connections to an IP passes unknown packets to the
+ * next. A host whose speaker is gone (an <i>absent holder</i>) cannot update its rule, so the
+ * members take it out. They make it their <i>tail</i>, to which a packet goes after the whole ring.
+ *
+ * <p>The members do that at different times. Suppose that n1's speaker crashes, and n2 takes n1 out
+ * at once, while n3 has not handled the new view. A packet for n1 then skips n1, and its search may
+ * end at n3, whose rule has no tail yet. n3 resets the connection. So n1 stays in the ring until
+ * every member has handled the view, and a little longer. See {@code
+ * RingSimTest.aCrashResetsNothingWhileTheViewsDiffer} and {@code
+ * crashed-holder-in-a-switch-pause.txt}.
+ *
+ * <p>The wait has a limit, because n1's rule expires, and a ring with a host that passes nothing on
+ * loses the packets of the other holders.
+ */
 public final class RingExits {
 
   private final MemberTable members;
   private final List<AbsentHolder> absent;
   private boolean anyLate;
   private boolean leased = true;
+
+  /**
+   * Whether this node has lacked its lease since the last update, so that a host's silence proves
+   * nothing.
+   */
   private boolean lapsed;
 
   /** Follows the list {@code absent}, which has the last to leave first. */

@@ -25,8 +25,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes this node's forwarding rules. A ring is sorted by name, so the members need not agree on
- * a history, and a new member leaves the path among the others whole.
+ * Computes this node's forwarding rules: for each IP and link, where the kernel sends a packet of a
+ * connection that it does not know. One object computes one set of rules.
+ *
+ * <p>Suppose that n1, n2 and n3 all have connections to an IP, and so are its <i>holders</i>. A
+ * packet may arrive at any of them, and a kernel resets a connection that it does not know. So n1
+ * passes such a packet to n2, n2 to n3, and n3 to n1, until one knows it. This <i>ring</i> is
+ * sorted by name, so the members need not agree on a history, and a new member leaves the path
+ * among the others whole. See {@code
+ * ConnectionsSimTest.everyNextHopOfARouterReachesEveryConnection}.
+ *
+ * <p>A holder whose speaker is gone may pass nothing on, so it comes after the ring, as a
+ * <i>tail</i>. From the youngest tail a packet goes down the <i>chain</i> of {@link Ranks} to the
+ * older holders. {@link Hop} says how the kernel counts these hops. IPs with the same holders share
+ * their rules, so 1,000 IPs need only a few.
  */
 public final class Rings {
   /** How well this node knows the other holders. A client repeats a packet that is dropped. */
@@ -206,7 +218,8 @@ public final class Rings {
 
   /**
    * Returns enough hops for a ring of all nodes, because others may join before this node hears of
-   * them. Whole rounds bring a packet that nobody knows back to its first node.
+   * them ({@code RingSimTest.severalNodesMayJoinAtOnce}). Whole rounds bring a packet that nobody
+   * knows back to its first node.
    */
   private int hops(int size, boolean wide) {
     int max = Hop.ttlMax(wide) - Hop.TTL_BASE;

@@ -9,7 +9,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a new route back until the kernel has its forwarding rule. No withdrawal waits. */
+/**
+ * Holds a new BGP route back until the kernel has the IP's forwarding rule.
+ *
+ * <p>Suppose that n1 has connections to an IP, and n2 begins to announce it too. The router at once
+ * hashes some of those connections to n2. Without its rule, n2 would not pass their packets to n1,
+ * but reset them. See {@code ConnectionsSimTest.aRouteWaitsForItsRule}.
+ *
+ * <p>Only a change that merely adds routes waits. A withdrawal or a new MED goes out at once,
+ * because it may be steering clients away from a failure.
+ */
 public final class RouteGate {
   private Effect.@Nullable SetRoutes sent;
   private Effect.@Nullable SetRoutes delayed;

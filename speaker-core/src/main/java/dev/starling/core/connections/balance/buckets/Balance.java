@@ -14,7 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The setting {@code balance} of one IP.
+ * The setting {@code balance} of one IP: which ports' flows are divided among which nodes, and with
+ * what weights. The plan's source makes it from the settings file or from Kubernetes Services, and
+ * the core builds the kernel's tables from it. Only the owner serves an IP whose {@link
+ * ConnectionRule} lacks it.
  *
  * @param groups one for each service of the IP; no two have the same port
  * @param shared whether Kubernetes Services share the IP. Its election then favours the nodes that

@@ -5,7 +5,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this node divides the new flows of one balanced IP, if it gets them. Immutable.
+ * How this node divides the new flows of one balanced IP, if it gets them. The core writes it
+ * together with the kernel's tables, and the status, the metrics and the log show it. The tables
+ * only name the nodes that serve, so this record is what tells an operator why n3 gets no flows.
+ * Immutable.
  *
  * @param leftOut the members that have a weight in the settings and get no flow; at most {@link
  *     Balance#NODES_MAX}. It omits those that only the limit on the number of nodes leaves out

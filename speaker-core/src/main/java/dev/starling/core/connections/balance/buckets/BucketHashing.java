@@ -8,9 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives each bucket a node by weighted rendezvous hashing. A change of one node's weight moves only
- * buckets to or from that node. All speakers and releases must get the same result, or a failover
- * moves UDP flows. For one thread.
+ * Gives each bucket a node by weighted rendezvous hashing. The kernel hashes each flow of a
+ * balanced IP to a <i>bucket</i>, and passes it to that bucket's node.
+ *
+ * <p>Each node draws a number for each bucket from its own name, and the best draw wins. Suppose
+ * that n3 dies. Only the buckets that it had won move, and those of n1 and n2 stay. Dealing the
+ * buckets out in turn would move most of them, with their UDP flows. Likewise a change of one
+ * node's weight moves only buckets to or from that node ({@code
+ * BucketHashingTest.aChangeMovesOnlyTheBucketsOfTheChangedNode}).
+ *
+ * <p>All speakers and releases must get the same result, or a failover moves UDP flows ({@code
+ * theBucketsAreThoseOfEarlierReleases}). For one thread.
  */
 public final class BucketHashing {
   private static final int NODES_CACHED = 256;

@@ -6,7 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one node's kernel divides the flows that arrive on a link. Many IPs may share one.
+ * How one node's kernel divides the new flows of balanced IPs that arrive on a link. It hashes each
+ * flow to one of the <i>buckets</i>, and passes it to that bucket's server. The core computes the
+ * table, and the daemon writes it to nftables, after {@link BucketHashing} has given each bucket a
+ * server. Many IPs may share one table, which keeps the kernel's memory small.
  *
  * @param byClient whether the hash leaves out the client's port
  * @param buckets at most {@link #BUCKETS_MAX}
