@@ -2,7 +2,10 @@ package dev.starling.kube.client;
 
 import java.io.IOException;
 
-/** Sends requests to the API server. */
+/**
+ * Sends requests to the API server. The writers depend on this interface instead of {@link
+ * ApiRequests}, so that their tests can supply any reply without a server.
+ */
 @FunctionalInterface
 public interface ApiCalls {
   /**

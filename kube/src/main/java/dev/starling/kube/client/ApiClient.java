@@ -14,7 +14,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One HTTP client and its open requests, which over HTTP/2 share a connection. Thread-safe. */
+/**
+ * One HTTP client and its open requests, which over HTTP/2 share a TCP connection. Thread-safe.
+ *
+ * <p>When that connection dies in silence, each request on it would block until its own timeout,
+ * which for a watch is over a minute. So this class records when the server last sent a byte, and
+ * keeps every open request with its {@link Purpose}. {@link ConnectionMonitor} judges the
+ * connection by the first, and aborts the requests through the second. {@code ConnectionMonitorIT}
+ * shows that.
+ */
 final class ApiClient {
   enum Purpose {
     /** Costs little to restart, so it is aborted as soon as its connection is suspect. */

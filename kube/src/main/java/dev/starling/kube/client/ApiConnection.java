@@ -29,11 +29,17 @@ import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The connection to one API server, shared by all readers and writers. Thread-safe.
+ * The connection to one API server, which all watches and writers of a speaker share. It holds the
+ * credentials, sends each request once, and turns a refusal into an exception. Thread-safe.
  *
- * <p>Over TLS all requests share one HTTP/2 connection, which {@link ConnectionMonitor} pings. This
- * class retries no request. It rereads the CA file after a failed request, because the kubelet
- * replaces that file when the cluster's CA is rotated.
+ * <p>Over TLS all requests share one HTTP/2 connection, so one ping by {@link ConnectionMonitor}
+ * vouches for every watch. The library's retries are off, because only the caller knows whether its
+ * request is still wanted, and may be repeated.
+ *
+ * <p>When the cluster's CA is rotated, the kubelet replaces the CA file in the Pod. A client that
+ * had read it only at the start would reject the API server until the speaker restarts. So this
+ * class rereads the file after each failed request; {@code ApiTrustTest} shows that, and {@code
+ * ApiConnectionIT} the rest.
  */
 public final class ApiConnection implements AutoCloseable {
   private static final int REFUSAL_BYTES = 8 << 10;

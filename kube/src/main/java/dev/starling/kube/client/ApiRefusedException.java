@@ -3,7 +3,12 @@ package dev.starling.kube.client;
 import dev.starling.kube.client.json.ApiStatus;
 import java.io.IOException;
 
-/** The API server responded with an error status. */
+/**
+ * The API server has responded with an error status. Unlike any other {@code IOException} of a
+ * request, it proves that the server is reachable. Callers need that difference: a missing
+ * permission is reported as such and not as an outage, a 404 may mean a missing CRD, and a 410
+ * calls for a new list.
+ */
 public final class ApiRefusedException extends IOException {
   private static final int CLIENT_ERRORS = 400;
   private static final int SERVER_ERRORS = 500;

@@ -17,7 +17,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 
-/** Sends single requests, as opposed to watches. */
+/**
+ * Sends single requests, as opposed to watches: a get, the pages of a list, or a write. All who
+ * need one use this class, so that none of them handles the HTTP client or a JSON parser.
+ *
+ * <p>Each call has a time limit and is sent once. A malformed response becomes an {@code
+ * IOException}, like a network failure. Jackson's own exceptions are unchecked, and would otherwise
+ * pass the callers' retry loops and end their threads.
+ */
 public final class ApiRequests implements ApiCalls {
   private final ApiConnection api;
   private final KubeTimes times;

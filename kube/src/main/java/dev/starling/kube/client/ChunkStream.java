@@ -16,8 +16,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming response body for one reader thread. It requests the next chunk only when the last
- * one has been read, which bounds the memory for a slow reader. A read that times out throws.
+ * Turns the HTTP client's callbacks into an {@code InputStream}, from which one thread parses a
+ * response while it arrives.
+ *
+ * <p>A list of thousands of Nodes can be larger than the speaker's heap, and may arrive faster than
+ * it is parsed. So the stream requests the next chunk only when the last one has been read. Without
+ * that, the unread chunks would fill the heap.
+ *
+ * <p>No read blocks forever. It fails after a silence, after the time for the whole response, or
+ * when the connection is declared dead. A truncated body fails too, so that it cannot pass for a
+ * complete one. {@code ApiConnectionIT.whatIsSilentForTooLongOrTakesTooLongIsAnError} shows the
+ * timeouts.
  */
 final class ChunkStream extends InputStream {
   private static final List<ByteBuffer> END = List.of();

@@ -17,11 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pings the API server over the connection that the watches use, and replaces the client when that
- * connection is silent. Thread-safe.
+ * Finds out that the connection to the API server has died in silence, and replaces it.
+ * Thread-safe.
  *
- * <p>Watches move to the new client at once. Lists and writes stay on the old one, because the
- * server may only be slow. They are aborted if the new connection answers before the old one does.
+ * <p>Suppose that the control-plane node behind n1's connection loses power. No reset arrives, and
+ * a dead watch looks like a quiet cluster. n1 would keep planning from old Services and endpoints
+ * for over a minute, while its peers on other connections move on. So the monitor pings the server
+ * over the connection that the watches use, and makes a new client if nothing arrives in time. By
+ * default that takes less than 15 s.
+ *
+ * <p>Watches move to the new client at once, because resuming one is cheap. Lists and writes stay
+ * on the old one: the server may only be slow, and a large list that is always restarted would
+ * never finish. They are aborted if the new connection answers before the old one does. {@code
+ * ConnectionMonitorIT} shows each case.
  */
 public final class ConnectionMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionMonitor.class);
@@ -144,6 +152,7 @@ public final class ConnectionMonitor {
     }
   }
 
+  /** Waits for the next ping. While a retired client remains, it looks at that more often. */
   private void pause() throws InterruptedException {
     for (int i = 0; i < CHECKS_PER_INTERVAL; i++) {
       if (!closeRetired()) {
@@ -154,6 +163,7 @@ public final class ConnectionMonitor {
     }
   }
 
+  /** Pings once, and abandons the client if it stays silent for the timeout. */
   private void check(ApiClient client) throws InterruptedException {
     long sentNanos = System.nanoTime();
     FutureTask<Boolean> ping =

@@ -4,7 +4,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The address of the API server, and the credentials for it. */
+/**
+ * The address of the API server, and the credentials for it: those of the Pod's ServiceAccount, or
+ * a kubeconfig file. The daemon and the commands choose one, and {@link ApiConnection} connects
+ * with it. It names files and does not hold their content, because the kubelet replaces the token
+ * and the CA while the speaker runs.
+ */
 public sealed interface KubeAccess {
   /** Where the kubelet puts the credentials of a Pod's ServiceAccount. */
   Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API resource to list and watch.
+ * An API resource to list and watch: its path, its selectors and the reader of its objects. It
+ * builds the URLs of the list, of its pages and of the watch. These must have the same selectors,
+ * or a watch would deliver other objects than the list before it.
  *
  * @param name the resource name, as in RBAC rules
  * @param path the path of the collection

@@ -1,7 +1,9 @@
 package dev.starling.kube.client;
 
 /**
- * The timeouts and delays of the API client, in milliseconds.
+ * The timeouts and delays of the API client and the watches, in milliseconds. A speaker always uses
+ * {@link #DEFAULTS}. They are a record so that tests can go through outages in fractions of a
+ * second.
  *
  * @param connect the timeout for connecting, including the TLS handshake
  * @param answer the timeout for the response headers of a watch or a write. The server may queue a

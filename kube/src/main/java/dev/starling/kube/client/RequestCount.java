@@ -10,7 +10,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the requests to the API server by RBAC verb. Pings count as {@code ping}. */
+/**
+ * Counts the requests to the API server by RBAC verb, for the status and the metrics. Pings count
+ * as {@code ping}.
+ *
+ * <p>Every node runs a speaker, so a speaker that lists or writes too often multiplies the server's
+ * load by the size of the cluster. These counts show that. {@code
+ * ApiConnectionIT.requestsAreCountedByVerb} checks them.
+ */
 final class RequestCount implements Interceptor {
   private final ConcurrentSkipListMap<String, LongAdder> counts = new ConcurrentSkipListMap<>();
 

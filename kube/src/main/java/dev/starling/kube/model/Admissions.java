@@ -5,7 +5,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A resolution for layer 2, with the intermediate results that BGP builds on.
+ * A {@link Resolution} for layer 2, with the intermediate results that the other planners build on.
+ * The BGP planner takes its Services, pools and nodes from here. If it checked them itself, it
+ * could route an IP that layer 2 refuses, such as a node's own address.
  *
  * @param services the oldest first
  * @param nodes the asking node has no exclusion here

@@ -4,7 +4,11 @@ import dev.starling.kube.model.bgp.BgpObject;
 import java.util.List;
 
 /**
- * A pool with all that decides how its IPs are announced.
+ * A pool together with its advertisements: all that decides how its IPs are announced.
+ *
+ * <p>When an operator deletes a pool or an advertisement, the IPs that Services still use stay
+ * announced. {@code IpsInUse} remembers this record for them, and the {@link Resolver} and the BGP
+ * planner use it in place of the objects that are gone.
  *
  * @param inSettings a pool of the settings and an IPAddressPool differ, even with one name
  * @param routes its BGPAdvertisements

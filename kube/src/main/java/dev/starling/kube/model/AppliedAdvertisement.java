@@ -17,7 +17,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One L2Advertisement, applied to the current nodes.
+ * One L2Advertisement, validated and applied to the current nodes: which of them it selects, and
+ * how much it prefers each. The {@link Resolver} builds it once for a snapshot. Otherwise each
+ * Service would match every selector against every node again.
+ *
+ * <p>An invalid entry is dropped and reported, and never widens the advertisement. If its only
+ * interface name is invalid, it selects no interface rather than all, so that a typo does not
+ * announce an IP on every network. {@code ObjectFaultsTest} shows that.
  *
  * @param interfaces the valid interface names; null for all interfaces
  * @param scores the preference score of each selected node

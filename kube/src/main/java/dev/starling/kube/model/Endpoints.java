@@ -8,7 +8,15 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Where the Services have endpoints that can serve. */
+/**
+ * An index of the nodes on which each Service has an endpoint that can serve, joined from all its
+ * EndpointSlices.
+ *
+ * <p>The planners ask it two things. A Service without any such endpoint is not announced. And with
+ * the traffic policy {@code Local}, kube-proxy drops a client's packets on a node without one, so
+ * only the nodes listed here may announce the Service. {@code MetalLbEndpointsTest} has MetalLB's
+ * cases.
+ */
 public final class Endpoints {
   /** Has no entry for a Service without servable endpoints. Unordered, so do not iterate it. */
   private final Map<ObjectName, SortedSet<String>> nodesByService = new HashMap<>();

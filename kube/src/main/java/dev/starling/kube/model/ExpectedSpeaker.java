@@ -4,8 +4,11 @@ import dev.starling.election.ServiceIp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An expected speaker: its node has a speaker Pod. It counts for the quorum even while the node's
- * addresses are unknown, and so null.
+ * A node that has a speaker's Pod, with the addresses at which the other speakers contact it. On
+ * Kubernetes these take the place of a settings file's peers.
+ *
+ * <p>It counts for the quorum even while the node's addresses are unknown, and so null. Otherwise a
+ * speaker that knew no peer's address would be a majority by itself.
  */
 public record ExpectedSpeaker(String node, @Nullable ServiceIp ipv4, @Nullable ServiceIp ipv6) {
   /** Its node's address of a family, or null while none is known. */

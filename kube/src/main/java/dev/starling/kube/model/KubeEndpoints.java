@@ -4,7 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of an EndpointSlice. A Service may have several.
+ * What is kept of an EndpointSlice: on which nodes its Service has Pods, and whether they can
+ * serve. A Service may have several slices. The Pods' addresses and names are left out, so that
+ * replacing a Pod by another on the same node changes nothing here. {@link Endpoints} indexes them
+ * for the planners.
  *
  * @param service the Service, by the slice's namespace and its label {@code
  *     kubernetes.io/service-name}

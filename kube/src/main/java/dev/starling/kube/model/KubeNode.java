@@ -6,7 +6,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * What is kept of a Node.
+ * What is kept of a Node: what advertisements select by, what {@link NodeRules} exclude by, and its
+ * addresses. A whole Node has kilobytes of images and heartbeat times, which would fill the heap of
+ * a large cluster's speakers and change all the time.
  *
  * @param labels all of them: an advertisement may select by any
  * @param annotations at least the one that {@link NodeRules} names

@@ -7,7 +7,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The used fields of a Service, with the API's spelling.
+ * What is kept of a Service, with the API's spelling. {@code ServiceReader} fills it without
+ * validating anything, so that the {@link Resolver} can say why a Service is not announced.
  *
  * @param uid {@code metadata.uid}; may be empty
  * @param created {@code metadata.creationTimestamp}, which sorts by time as a string; may be empty

@@ -4,8 +4,12 @@ import dev.starling.ipam.syntax.LabelSelector;
 import java.util.List;
 
 /**
- * The used fields of MetalLB's L2Advertisement. The selectors of a list are ORed. Duplicate
- * entries, which MetalLB rejects, count once, but equal preferences add up.
+ * The used fields of MetalLB's L2Advertisement, which says on which nodes and interfaces the IPs of
+ * some pools are announced. Without one for its pool, an IP gets no ARP reply. The fields are as
+ * written; {@link AppliedAdvertisement} validates them.
+ *
+ * <p>The selectors of a list are ORed. Duplicate entries, which MetalLB rejects, count once, but
+ * equal preferences add up.
  *
  * @param pools pool names, in addition to {@code poolSelectors}; both are empty for all pools
  * @param nodeSelectors the nodes that may announce; empty for all

@@ -10,7 +10,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The speaker's Kubernetes settings. They must match on all speakers, or the elections differ.
+ * The settings that the {@link Resolver} needs beside a snapshot, and the keys of the annotations
+ * that the shared planners read.
+ *
+ * <p>The settings must match on all speakers. If n1 excluded cordoned nodes and n2 did not, the two
+ * would elect from different candidates. The watches keep only the annotations that somebody asks
+ * for, so a key that is missing from {@link #annotations} would never be seen.
  *
  * @param loadBalancerClass the class of the announced Services; empty for those without a class
  * @param nodes which states exclude a Node

@@ -5,9 +5,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The condition NetworkUnavailable, the only state that excludes a Node without an operator's wish.
- * It merely ranks the node last. The {@link Resolver} would exclude the node, as MetalLB does, so
- * it must not see the condition.
+ * Turns the Node condition NetworkUnavailable from an exclusion into a hint.
+ *
+ * <p>It is the only state that excludes a Node without an operator's wish: Calico, for example,
+ * sets it during its own upgrade, while the node still forwards. The {@link Resolver} would exclude
+ * the node, as MetalLB does, so each upgrade would move its IPs, or silence those that have no
+ * other candidate. So {@code ClusterPlanner} hides the condition from the resolver, and tells the
+ * core instead. The node keeps its IPs while it passes its service probes. {@code
+ * ClusterPlannerTest.networkUnavailableExcludesNoNode} shows that.
  */
 public final class NetworkHints {
   private static final String CONDITION = "NetworkUnavailable";

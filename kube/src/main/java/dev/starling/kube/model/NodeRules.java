@@ -3,7 +3,13 @@ package dev.starling.kube.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional rules that exclude a Node from announcing.
+ * Which states of a Node exclude it from announcing any Service. They are how an operator takes a
+ * node out of service through Kubernetes, for example by the drain annotation. The {@link Resolver}
+ * applies them to each Node.
+ *
+ * <p>Readiness and cordons are ignored by default. The speakers find a dead node themselves, far
+ * sooner than Kubernetes, and a node that is not ready may only have lost the API server. {@code
+ * ResolverTest.eachNodeRuleExcludesByItsOwnReason} shows each rule.
  *
  * @param ignoreExcludeLabel whether to ignore the label {@code
  *     node.kubernetes.io/exclude-from-external-load-balancers}, which MetalLB honours by default

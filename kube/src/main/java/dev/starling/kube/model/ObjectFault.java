@@ -4,8 +4,9 @@ import dev.starling.ipam.syntax.FaultReason;
 import java.util.Comparator;
 
 /**
- * An invalid part of an object. Only that part is ignored, whereas MetalLB rejects the whole
- * configuration and keeps the last valid one.
+ * An invalid part of an object, such as one bad range of a pool. Only that part is ignored, whereas
+ * MetalLB rejects the whole configuration and keeps the last valid one. The planner passes each
+ * fault to the log and the status, or the operator would not learn why a part has no effect.
  *
  * @param name the object's name, with a namespace only for a Service; empty for the whole kind
  * @param text the invalid part, truncated to {@value #TEXT_LENGTH_MAX} characters; may be empty

@@ -9,7 +9,15 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Collects faults of objects, and truncates lists that are too long. */
+/**
+ * Collects the {@link ObjectFault}s of one pass over a snapshot, and truncates lists that are too
+ * long.
+ *
+ * <p>Every speaker reads the same objects. One advertisement with a huge list of selectors, or
+ * thousands of bad objects, would cost all of them time and heap at once. So both the lists and the
+ * number of faults have limits. The faults that stay are the first in sort order, so that every
+ * node reports the same. {@code ObjectFaultsTest} shows the limits.
+ */
 public final class ObjectFaults {
   private final SortedSet<ObjectFault> found = new TreeSet<>();
 

@@ -11,7 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the expected speakers from their Pods. */
+/**
+ * Derives the expected speakers from the speakers' Pods. On Kubernetes no file lists the peers, so
+ * without this class a speaker would know neither whom to contact nor how many make a majority.
+ *
+ * <p>A Pod counts whether it is ready or not. Suppose that n1 is cut off from n2 and n3, and
+ * Kubernetes marks their Pods as not ready. If n1 stopped counting them, it would be a majority of
+ * one. {@code ObjectFaultsTest.peersAreTheNodesThatHaveAPodWhateverItsAddress} shows who counts.
+ */
 final class Peers {
   private final ObjectFaults faults;
   private final SortedMap<String, ExpectedSpeaker> byNode = new TreeMap<>();

@@ -6,7 +6,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of resolving a {@link Snapshot}.
+ * What the {@link Resolver} makes of a {@link Snapshot}, still in the terms of Kubernetes. {@code
+ * plan.Planner} turns it into the core's plan.
  *
  * @param services one verdict for each Service
  * @param shared the IPs that several announced Services have, sorted by IP

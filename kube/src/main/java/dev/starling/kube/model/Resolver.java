@@ -27,15 +27,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives a verdict on each Service from a snapshot, deterministically and by MetalLB's rules.
+ * Decides for each Service of a snapshot whether its IPs are announced on layer 2, and which nodes
+ * are candidates: it finds the pool of the IPs, the advertisements for that pool, and the nodes
+ * that those select. The core then elects the owner among the live candidates.
+ *
+ * <p>No speaker tells another its result. Each resolves for itself, so equal snapshots must give
+ * equal verdicts, whatever the order of the objects. Otherwise n1 and n2 would elect from different
+ * candidates, and both or neither would answer. The rules are MetalLB's, so that a cluster can
+ * change speakers without moving an IP. {@code ResolverPropertyTest} checks both on random
+ * clusters.
  *
  * <p>As in MetalLB, a Node's readiness and cordon are ignored unless {@link NodeRules} says
  * otherwise, and Services that share an IP are resolved separately (see {@link SharedIp}). A node's
  * interfaces are the union over its advertisements, so one without interfaces selects all.
  *
  * <p>Unlike MetalLB, the resolver ignores only the invalid part of an object, not the whole
- * configuration. It withholds unusable IPs, and those that an older Service has and does not share.
- * It passes each node's interfaces on, so that the core can skip a node that has none of them.
+ * configuration. It withholds unusable IPs, such as a node's own address, whose traffic an
+ * announcement would steal. It withholds an IP that an older Service has and does not share. It
+ * passes each node's interfaces on, so that the core can skip a node that has none of them. {@code
+ * ResolverTest} and {@code SharingTest} show these differences.
  */
 public final class Resolver {
   static final String UNIQUE = "unique";
@@ -331,6 +341,7 @@ public final class Resolver {
     return null;
   }
 
+  /** Refuses an address that no Service can have, even if a pool contains it. */
   private @Nullable Withheld refusalOf(List<ServiceIp> ips) {
     for (ServiceIp ip : ips) {
       if (ip.address().isLoopbackAddress()

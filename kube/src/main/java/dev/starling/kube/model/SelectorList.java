@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A list of selectors that are ORed.
+ * A list of label selectors that are ORed, as in an advertisement's {@code nodeSelectors}.
+ *
+ * <p>An empty list matches everything. So a list whose only selector is invalid must not become an
+ * empty list when that selector is dropped: a typo would announce the IP from every node. This
+ * record keeps the two apart. {@code ObjectFaultsTest.aBadSelectorMatchesNothingAndNeverEverything}
+ * shows that.
  *
  * @param unconstrained whether the list was empty, and so matches everything
  * @param selectors the valid selectors. If all were invalid, the list matches nothing

@@ -10,7 +10,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes on which the Services that match one set of advertisements may be announced.
+ * The nodes on which the Services that match one set of advertisements may be announced. If one
+ * advertisement selects n1 and another n2, both are candidates. Every other node is listed with its
+ * reason, which {@code starling why} prints.
+ *
+ * <p>The maps have an entry for each node, so Services with the same advertisements share one
+ * scope. A copy for each Service would not fit the heap in a large cluster.
  *
  * @param selectsNode whether any of the advertisements selects a node, excluded or not
  */

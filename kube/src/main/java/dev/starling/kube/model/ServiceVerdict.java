@@ -4,7 +4,11 @@ import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.SortedMap;
 
-/** Whether a Service is announced, and by which candidates, or why it is not. */
+/**
+ * The {@link Resolver}'s decision on one Service: it is announced by one of these candidates, or it
+ * is withheld for this reason. The planner builds the core's plan from the first kind. The log, the
+ * Events and {@code starling why} explain a silent IP from the second.
+ */
 public sealed interface ServiceVerdict {
   /** The nodes that are excluded, each with the first reason that applies. */
   SortedMap<String, NodeExclusion> excluded();

@@ -4,7 +4,9 @@ import dev.starling.election.ServiceIp;
 import java.util.List;
 
 /**
- * An IP that several announced Services have.
+ * An IP that several announced Services have. Each Service has its own candidates, so one could
+ * elect n1 and another n2, and both nodes would answer. The planner reads this list to give such an
+ * IP one election.
  *
  * @param services at least two names, the oldest Service first
  * @param oneOwner whether the Services always elect the same owner, because their deciding IPs,

@@ -10,7 +10,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Which Services may share an IP, and which do. */
+/**
+ * Decides which Services may share an IP, and finds those that do.
+ *
+ * <p>Two Services with one IP are an accident unless both ask for it, and a newer Service must not
+ * move or take an older one's IP. So they need the same sharing key, as in MetalLB. The keys of
+ * Cilium count too, and so do the annotations of kube-vip, which shares without a key. Otherwise
+ * all but the oldest Service of an IP would be withheld after a migration from those. {@code
+ * SharingTest} shows each case.
+ */
 public final class SharedIps {
   /** The annotations with which MetalLB's controller lets Services share an IP. */
   private static final List<String> ALLOWING =

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known state of a cluster at one moment.
+ * The known state of a cluster at one moment. The watches publish it, the cache file stores it, and
+ * each plan is computed from one. It is immutable, so the planner works without a lock while the
+ * watches go on, and an equal snapshot shows that nothing has changed.
  *
  * @param endpoints the slices of all Services, in any order
  * @param metalLb the objects in MetalLB's namespace; null if a CRD is missing or there is no

@@ -5,7 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The used fields of a speaker's Pod, which runs in the host network.
+ * The used fields of a speaker's Pod. It runs in the host network, so its host IP is where the
+ * other speakers reach it. {@link Peers} derives the group's members and the size of its quorum
+ * from these Pods.
  *
  * @param node {@code spec.nodeName}, or null
  * @param hostIp {@code status.hostIP}, or null until the kubelet reports it

@@ -8,7 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule that one object breaks, or several together.
+ * A rule that one pool, advertisement or BGP object breaks, or several together, such as two pools
+ * that overlap. The checks of pools and of BGP objects report them. Acceptance refuses an edit that
+ * adds one, and finds in {@code objects} which edit to refuse. An overlap names both pools, because
+ * a change of either may have caused it.
  *
  * @param objects those whose edit or deletion can be the cause
  * @param reason one camelCase word

@@ -8,6 +8,12 @@ import java.util.stream.Stream;
 /**
  * The words of a pool's {@link ModelRules#WITHDRAW_ANNOTATION}.
  *
+ * <p>An IP in use stays announced when its last advertisement is deleted, so that a slip causes no
+ * outage. An operator who moves a pool from layer 2 to BGP does want the old announcement to end,
+ * and names that protocol here. Without the annotation it would go on for as long as the Services
+ * have their IPs. Unknown words are kept, so that a typo can be reported. {@code
+ * IpsInUseTest.aWithdrawnProtocolEndsAndThePoolsDeletionDoesNotUndoThat} shows the effect.
+ *
  * @param protocols the known words, in lower case
  * @param unknown the other words, as written
  */

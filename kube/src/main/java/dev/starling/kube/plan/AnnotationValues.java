@@ -8,7 +8,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the annotations for connections and balance, and collects those that are ignored. */
+/**
+ * Parses the annotations of Services during one plan, and collects those that are ignored, with the
+ * reason.
+ *
+ * <p>A tenant's bad value must not cost the Service its IP, so it reads as missing and the default
+ * applies. It must not pass unnoticed either, so the collected texts become a Warning Event on the
+ * Service. The tenant controls the values, so their length is limited, and control characters are
+ * replaced before a text reaches the log. {@code
+ * ClusterPlannerTest.theLeaderWarnsOfABadDrainAnnotationAndTheDefaultApplies} shows that.
+ */
 public final class AnnotationValues {
   private static final int VALUE_LENGTH_MAX = 64;
 

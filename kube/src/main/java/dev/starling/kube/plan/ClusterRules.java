@@ -11,7 +11,12 @@ import dev.starling.settings.config.assign.PoolOptions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns the settings into the inputs of the planners and the allocator. */
+/**
+ * Turns the speaker's settings into the inputs of the resolver, the planners and the allocator.
+ * Those take small records of their own, and do not know the settings file. All their callers
+ * convert here, so that the allocator does not assign an IP from a pool that the resolver reads
+ * differently.
+ */
 public final class ClusterRules {
   private ClusterRules() {}
 

@@ -23,8 +23,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives each IP's rule for connections from the annotations of its Services. For a shared IP, the
- * drain and the reset come from the oldest Service that has a valid value.
+ * Decides for each IP what happens to its open connections when it moves: for how long they stay
+ * with the old owner (the <em>drain</em>), and whether the clients of a dead node get a reset. The
+ * settings give the defaults, and a Service's annotations override them. An IP without a rule loses
+ * its connections at each move.
+ *
+ * <p>The kernel's rules are for an IP, and not for a Service. So for a shared IP, each value comes
+ * from the oldest Service that has a valid one, and a newer Service cannot change it. An IP with
+ * the policy {@code unique} never drains, because the old and the new owner would serve at the same
+ * time. {@code ConnectionRulesTest} shows both rules.
  */
 public final class ConnectionPlanner {
   private static final String DRAIN = ModelRules.CONNECTIONS_DRAIN_ANNOTATION;

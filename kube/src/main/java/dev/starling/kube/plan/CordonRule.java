@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which IPs leave a cordoned node by default.
+ * Decides which IPs leave a cordoned node by default. If all left, each cordon would break
+ * sessions. If none did, each planned reboot would be a failover.
  *
  * <p>A cordon may precede a power-off by seconds, or last for hours with nothing to follow. So an
  * IP leaves at once only if no client notices the move, nor the move back: its Services have only
@@ -29,7 +30,10 @@ public final class CordonRule {
 
   private CordonRule() {}
 
-  /** Returns the IPs that leave. {@code drained} is the verdict of {@link Evictions}. */
+  /**
+   * Returns the IPs that leave. {@code drained} is the verdict of {@link Evictions}. {@code
+   * ProxyChecksTest.anIpLeavesACordonedNodeAtOnceOnlyIfNoClientNotices} has the cases.
+   */
   public static Set<ServiceIp> leaving(
       List<Admitted> services, Map<ServiceIp, ConnectionRule> rules, boolean drained) {
     Set<ServiceIp> leaving = new HashSet<>();

@@ -19,8 +19,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the IPs for which this node should rank after others. Each node declares that itself, so
- * the speakers elect one owner although they see a change at different times.
+ * Finds the IPs for which this node should rank after the others, although it is still a candidate.
+ * Such a <em>demotion</em> moves an IP before trouble, and leaves it in place if no node is better.
+ * There are three causes:
+ *
+ * <ul>
+ *   <li>The node is cordoned, and may soon be switched off.
+ *   <li>A {@code Local} Service has only terminating Pods here. If the IP stayed until they end,
+ *       clients would fail until it has moved.
+ *   <li>A {@code Local} Service has its first Pod here, but kube-proxy may not forward to it yet;
+ *       see {@link ProxyWaits}.
+ * </ul>
+ *
+ * <p>Each node declares its own demotions to its peers. If n1 and n2 each derived them from their
+ * watches, which see a change at different times, they would elect different owners meanwhile.
+ * {@code DemotionPlannerTest} shows each cause.
  */
 public final class DemotionPlanner {
   /**

@@ -8,12 +8,15 @@ import java.util.Set;
 
 /**
  * Tells {@code kubectl drain} from a mere {@code kubectl cordon} of this node. Both only set {@code
- * spec.unschedulable}, but a drain then evicts the Pods. A speaker may not read other namespaces'
- * Pods, so it follows them in the EndpointSlices.
+ * spec.unschedulable}, but a drain then evicts the Pods. {@link CordonRule} needs the difference:
+ * an IP whose move breaks sessions should stay through a cordon, and yet leave before a drained
+ * node is switched off. A speaker may not read other namespaces' Pods, so it follows them in the
+ * EndpointSlices.
  *
  * <p>The node counts as drained once more than half of the Services that had a Pod there have no
  * ready one left. The Pods of a DaemonSet stay through a drain, so it cannot be all of them. And
  * the rollout of one application also removes a Pod, so one must not suffice where there are more.
+ * {@code EvictionsTest} shows the threshold.
  */
 public final class Evictions {
   private final String node;

@@ -22,7 +22,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Who gets a reply to an echo request. All nodes have the same plan, so a move changes nothing.
+ * Who gets a reply to an echo request for each IP, with {@code kubernetes.ping}. A service IP is on
+ * no network card, and kube-proxy forwards only a Service's ports, so without this plan's rules in
+ * the kernel no node would answer a ping.
+ *
+ * <p>A reply should mean that the Service works for that client. So an IP answers only while it is
+ * announced and has an endpoint, and only to its Services' {@code loadBalancerSourceRanges}. All
+ * nodes have the same plan, so a move changes nothing. {@code PingPlanTest} shows the rules.
  *
  * @param sources the allowed sources of each IP, in its family
  * @param beyondLimit the Services that allow no source, because their ranges do not fit

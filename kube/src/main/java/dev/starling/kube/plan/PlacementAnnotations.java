@@ -14,7 +14,16 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the annotations {@code prefer} and {@code failback} of a Service. */
+/**
+ * Reads the annotations {@code prefer} and {@code failback} of a Service for the {@link
+ * PlacementPlanner}: the nodes that should own its IP, and how long the IP waits before it returns
+ * to one.
+ *
+ * <p>Any tenant can write them, and every speaker parses them. So their size is limited, and a bad
+ * value is reported and reads as missing, which leaves the IP to the defaults. One bad name voids
+ * the whole list, since the rest would be an order that nobody wrote. {@code PlacementPlannerTest}
+ * shows the accepted forms.
+ */
 final class PlacementAnnotations {
   /** As in the settings file. */
   static final int NODES_MAX = 250;

@@ -26,8 +26,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the placement rules of a plan from the annotations of its Services. Services that share
- * an IP get one rule: each setting comes from the oldest of them that has a valid value.
+ * Tells the core which nodes each Service prefers, and when its IP returns to them. Without it, the
+ * annotations {@code prefer} and {@code failback} would have no effect on the election.
+ *
+ * <p>Suppose that two Services share an IP, and one prefers n1 and the other n2. The IP has one
+ * owner, so they get one rule: each setting comes from the oldest of them that has a valid value,
+ * and the other gets a fault. A newer Service thus cannot overrule an older one. {@code
+ * PlacementPlannerTest.eachValueOfASharedIpComesFromTheOldestServiceThatHasIt} shows that.
  */
 public final class PlacementPlanner {
   private static final List<FaultReason> REASONS =

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of planning for one speaker.
+ * What the {@link Planner} makes for one speaker. {@code ClusterPlanner} passes the plan to the
+ * core, the peers to the membership, and the rest to the status, the log and the Events.
  *
  * @param plan the plan for the core
  * @param peers the other speakers that have a usable address, sorted by node

@@ -27,8 +27,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the core's plan from a {@link Resolution}. A shared IP gets one owner, where MetalLB may
- * elect two: the oldest Service decides, among the candidates common to the Services if any.
+ * Translates a {@link Resolution} into the core's {@link Plan}: the expected speakers, and for each
+ * IP the nodes and links that may announce it. The core knows nothing of Kubernetes, and elects
+ * from this plan alone.
+ *
+ * <p>Suppose that two {@code Local} Services share an IP, one with Pods on n1 and n2, and one on n2
+ * and n3. MetalLB elects for each Service, so n1 and n3 may both answer. Here the IP is in one
+ * election. The oldest Service decides, among the candidates common to the Services if there are
+ * any, so n2 wins.
+ *
+ * <p>The planner also applies the limits of the speakers' protocol on nodes and interface names,
+ * and withholds a unique Service for which there are too few observers. It reports each such case
+ * as {@link Unplanned}. A node that is excluded, or has no speaker's Pod, gets a plan that drains
+ * it. {@code PlannerTest} shows each rule.
  */
 public final class Planner {
   /** The most interface names in a plan: as many as a speaker can report, less the wildcard. */
@@ -141,6 +152,11 @@ public final class Planner {
     return others.subList(0, Math.min(others.size(), SPEAKERS - 1));
   }
 
+  /**
+   * Records the final verdict on a Service. The owner of a unique IP answers only while a majority
+   * confirms it, through its observers. With too few of those it could not, so the Service is
+   * withheld with a reason that names the setting.
+   */
   private void sort(ObjectName name, ServiceVerdict given) {
     ServiceVerdict verdict = given;
     // Either all peers observe an owner, or enough of them to relay its quorum lease in time.
@@ -195,6 +211,10 @@ public final class Planner {
         });
   }
 
+  /**
+   * Narrows the oldest Service's candidates to those of each Service that shares the IP. A Service
+   * with no node in common is passed over, or nobody would announce the IP for any of them.
+   */
   private Eligibility eligibility(ServiceVerdict.Announced service, List<ObjectName> all) {
     SortedMap<String, Candidate> candidates = service.candidates();
     for (ObjectName name : all) {
@@ -220,6 +240,7 @@ public final class Planner {
     return nodes.isEmpty() ? NOBODY : new Eligibility.Listed(nodes);
   }
 
+  /** Returns a candidate's links, without new names beyond {@link #LINKS}. */
   private SortedSet<String> links(Candidate candidate) {
     SortedSet<String> interfaces = candidate.interfaces();
     if (interfaces == null) {

@@ -11,8 +11,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this node demoted for a Local Service after its first Pod there has become ready, until the
- * service proxy confirms its rules on the Service's {@code healthCheckNodePort}. Not thread-safe.
+ * Keeps this node ranked last for a {@code Local} Service after its first Pod there has become
+ * ready, until the service proxy confirms its rules. Not thread-safe.
+ *
+ * <p>Suppose that a Pod becomes ready on n1, which the election prefers. The speaker and kube-proxy
+ * learn of it from separate watches, and kube-proxy may take a second longer. If n1 took the IP at
+ * once, it would drop the clients' packets for that time. So the caller asks the Service's {@code
+ * healthCheckNodePort}, and the wait ends at a positive answer. It also ends by time, because not
+ * every proxy serves that port. {@code DemotionPlannerTest.aNewPodCountsOnceTheProxyForwardsToIt}
+ * shows the wait.
  */
 public final class ProxyWaits {
   /** The wait if the proxy serves no health check. kube-proxy syncs once a second. */

@@ -1,7 +1,8 @@
 package dev.starling.kube.plan;
 
 /**
- * This node, as far as a plan depends on it.
+ * The settings of this speaker that the {@link Planner} needs: to find its own Pod, to choose the
+ * peers' addresses, and to decide whether a unique Service can be served.
  *
  * @param node its name
  * @param observers how many members watch each member at most

@@ -18,7 +18,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the ports at which a node is probed: the first TCP port of each Service that it can serve.
+ * Chooses the targets of the service probes. These are TCP connections to a Service's IP, by which
+ * the speakers find a node that answers ARP but serves nothing, as after a failure of its Pod
+ * network. Without targets, such a node would keep its IPs.
+ *
+ * <p>The target is the first TCP port of each Service that this node can serve. A failure must be
+ * this node's fault, so a Service without an endpoint is left out, and so is a {@code Local} one
+ * without a Pod here. Each target also says where the Pods are, and whether the results of
+ * different nodes are comparable. {@code
+ * ClusterPlannerTest.aServiceIsProbedAtItsFirstTcpPortUnlessTheSourceMattersOrProbesAreOff} shows
+ * that.
  */
 public final class ServiceProbePlanner {
   private ServiceProbePlanner() {}

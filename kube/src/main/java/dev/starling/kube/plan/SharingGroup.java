@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Services that are connected by shared IPs, directly or through another Service. A Service that
  * shares no IP is a group of one.
  *
+ * <p>Suppose that a dual-stack Service shares its IPv4 address with one Service and its IPv6
+ * address with another. Its two IPs belong on one node. If a preference or a demotion applied to
+ * only one of them, they would part. So the planners of both treat a group as a whole. {@code
+ * PlacementPlannerTest.theRuleCoversAllIpsOfServicesThatAreConnectedByOthers} shows that.
+ *
  * @param services the oldest first
  */
 record SharingGroup(List<KubeService> services, Set<ServiceIp> ips) {

@@ -9,8 +9,12 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Reuses the equal instances of the previous plan. That saves heap, and lets the frequent
- * comparisons of plans succeed by identity instead of visiting every node of every Service.
+ * Makes a new plan reuse the equal instances of the previous one.
+ *
+ * <p>Each change in the cluster causes a whole new plan, although nearly all of it is as before.
+ * The speaker compares plans often, and with fresh instances each comparison would visit every node
+ * of every Service. With reused ones it succeeds by identity, and two plans take little more heap
+ * than one. {@code PlannerTest.whatHasNotChangedIsTheVeryObjectOfThePlanBefore} shows that.
  */
 final class Unchanged {
   private final Map<String, ServicePlan> services = new HashMap<>();

@@ -3,7 +3,10 @@ package dev.starling.kube.plan;
 import java.util.Comparator;
 
 /**
- * A Kubernetes object that is not announced or applied as specified.
+ * A Kubernetes object that is not announced or applied as specified. The core sees only what is in
+ * the plan, so it cannot explain what is missing from it. The planners therefore list these
+ * entries, and the log and the status show them. Without them, an operator would find a silent IP
+ * and no cause.
  *
  * @param what the object
  * @param reason one word, for logs, metrics and Events

@@ -6,8 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the start and the end of an API server outage once for all watched kinds. Refusals are
- * tracked separately, so that a permanently forbidden kind does not hide an outage. Thread-safe.
+ * Logs the start and the end of an API server outage once for all watched kinds. Thread-safe.
+ *
+ * <p>Each kind has its own watch, which retries every few seconds. If each logged its failures, one
+ * outage would fill the log of every node.
+ *
+ * <p>Refusals are tracked separately. A kind that is forbidden for good would otherwise count as an
+ * outage that never ends, and a real one would not be logged. {@code ApiHealthTest} shows both.
  */
 public final class ApiHealth {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHealth.class);

@@ -14,8 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns a speaker without BGP once at start-up if MetalLB has BGPAdvertisements. A missing
- * permission or CRD ends the check silently. {@link #refresh} repeats the check on demand.
+ * Warns a speaker without BGP if MetalLB's namespace has BGPAdvertisements.
+ *
+ * <p>Suppose that an operator replaces MetalLB's speaker, and forgets to enable BGP here. The IPs
+ * that only BGP announced would become unreachable, with nothing in the log. Such a speaker does
+ * not watch the BGP kinds, so this class asks once at start-up. A missing permission or CRD ends
+ * the check silently.
+ *
+ * <p>The status also uses the answer: if there is no BGPAdvertisement, a Service without an
+ * L2Advertisement is announced by nobody, and is not left to MetalLB. {@code BgpCheckTest} shows
+ * both.
  */
 public final class BgpCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCheck.class);

@@ -30,8 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches MetalLB's BGP objects and the password Secrets that this node needs. Each watch stands
- * alone: one that has no answer holds no other back, and its cached objects stay in force.
+ * Watches MetalLB's BGP objects and the password Secrets that this node needs, and publishes them
+ * as {@link BgpObjects} for the BGP planner. Without it, BGPPeers and BGPAdvertisements would have
+ * no effect.
+ *
+ * <p>Unlike in {@link KubeSource}, each watch stands alone. Suppose that the speakers may not read
+ * BFDProfiles, or the cluster lacks that CRD. Waiting for all kinds would keep every session down.
+ * So a watch without an answer holds no other back, and its objects from the cache file stay in
+ * force.
+ *
+ * <p>A Secret is watched by name, and only while a peer of this node needs it, so the speakers need
+ * no right to list a namespace's Secrets. {@code BgpSourceIT} shows each rule.
  */
 public final class BgpSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpSource.class);

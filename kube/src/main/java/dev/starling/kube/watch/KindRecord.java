@@ -3,7 +3,11 @@ package dev.starling.kube.watch;
 import dev.starling.kube.watch.KindStatus.State;
 import org.jspecify.annotations.Nullable;
 
-/** The watch state and the counters of one kind, for its {@link KindStatus}. Thread-safe. */
+/**
+ * The watch state and the counters of one kind. The {@link Reflector}'s thread writes them, and the
+ * threads of the status and the metrics read them as a {@link KindStatus}. The lock makes each
+ * reading consistent, and lets no reader wait for the reflector, which blocks on the network.
+ */
 final class KindRecord {
   private final String name;
   private final Runnable stateChanged;

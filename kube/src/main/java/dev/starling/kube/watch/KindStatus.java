@@ -3,7 +3,9 @@ package dev.starling.kube.watch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch status of one kind.
+ * How well one kind is known. A {@link Reflector} reports it. The status and the metrics show it,
+ * so that an operator can tell a quiet cluster from a lost watch. The allocator also reads it,
+ * because it must not assign an IP from objects that are stale or incomplete.
  *
  * @param name the resource name, as in RBAC rules
  * @param objects the number of cached objects

@@ -7,7 +7,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What to watch. Any change needs a new {@link KubeSource}.
+ * What a {@link KubeSource} watches. {@code ClusterConnection} derives it from the speaker's
+ * settings. Any change needs a new source, because the open watches have already dropped what was
+ * not asked for.
  *
  * @param namespace of the speakers' Pods
  * @param metallbNamespace of MetalLB's objects

@@ -37,9 +37,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches a cluster and publishes snapshots: the first when every kind has been listed, and another
- * whenever the content changes. Rapid changes are coalesced. While the API server is unavailable or
- * its responses are invalid, the last snapshot stays in force.
+ * Watches the six kinds that a plan is made from, and joins them into a {@link Snapshot}: Services,
+ * EndpointSlices, Nodes, the speakers' Pods, IPAddressPools and L2Advertisements.
+ *
+ * <p>The first snapshot comes only when every kind has been listed. Suppose that n1 restarts, and
+ * planned from the Services before their slices had arrived. Every Service would seem to have no
+ * endpoints, and n1 would release its IPs. For the same reason, the last snapshot stays in force
+ * while the API server is unavailable or its responses are invalid.
+ *
+ * <p>Another snapshot follows whenever the content changes. Rapid changes are coalesced, and the
+ * publisher rests after each, so that a rollout does not keep a core of every node busy with
+ * planning. Each kind has a fixed share of the heap. {@code KubeSourceIT} and {@code
+ * KubeSnapshotsIT} show these rules.
  */
 public final class KubeSource implements AutoCloseable {
   static final String METALLB = "/apis/metallb.io/v1beta1/namespaces/";
@@ -60,6 +69,7 @@ public final class KubeSource implements AutoCloseable {
   /** The limit for each of Pods, IPAddressPools and L2Advertisements. */
   public static final long OTHERS_BYTES = HeapLimits.of64(3);
 
+  /** How much planning may follow a quiet time without a rest; see {@link #allowBursts}. */
   private static final long BURST_MILLIS = 500;
 
   private final KubeTimes times;

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The status of a {@link KubeSource}.
+ * How well a {@link KubeSource} knows the cluster. The status and the metrics show it, and {@code
+ * SnapshotFallback} decides by it whether to start from the cache file.
  *
  * @param synced whether every kind has been listed, so that snapshots are published
  * @param snapshots the number of published snapshots

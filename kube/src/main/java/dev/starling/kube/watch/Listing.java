@@ -15,7 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Lists the objects of one resource. */
+/**
+ * Fetches the current objects of one resource for a {@link Reflector}, page by page, or by a get if
+ * the resource is a single object.
+ *
+ * <p>Each object goes to the sink while its page is still being read, and the sink drops what does
+ * not fit. If the pages were collected first, a large cluster's list would exhaust the heap before
+ * any limit applied. A list that never ends is given up, or it would block the reflector forever;
+ * {@code ReflectorIT.aListThatDoesNotEndIsGivenUp} shows that.
+ */
 public final class Listing<T> {
   /** Guards against an endless list. The sink limits how many objects are kept. */
   private static final int READ_MAX = 1_000_000;

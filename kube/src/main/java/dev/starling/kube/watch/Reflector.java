@@ -29,13 +29,28 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 
 /**
- * Keeps a sink in sync with one resource by list and watch, like client-go's reflector. Failures
- * are retried forever with backoff, and the sink keeps its objects meanwhile.
+ * Keeps a sink in sync with one kind of object, like client-go's reflector: it lists all objects,
+ * and then watches for changes after the list's resource version. Without it, a speaker would learn
+ * of no Service, Node or endpoint. fabric8's informers do the same, but they build whole objects
+ * first, so 5,000 Nodes would not fit the heap.
  *
- * <p>After a restore of etcd, a watch from a resource version that the server has not reached stays
- * silent. So after a watch has timed out or failed, the reflector checks the server's version, and
- * relists if the server is behind. Informers build whole objects first, so 5,000 Nodes would not
- * fit the heap.
+ * <p>Every speaker runs the same reflectors against the same server, so a wrong reaction would
+ * strike all nodes at once. Three rules prevent that:
+ *
+ * <ul>
+ *   <li>A failure withdraws nothing. It is retried forever with backoff, and the sink keeps its
+ *       objects, so IPs stay announced while the control plane is down.
+ *   <li>An implausible answer is <em>doubted</em>: a list that is suddenly empty or older, or a
+ *       kind that has vanished. It takes effect only after it has persisted for {@link
+ *       KubeTimes#doubt}. Otherwise one answer from a proxy's stale cache would release every IP.
+ *   <li>After a restore of etcd, a watch from a version that the server has not reached stays
+ *       silent, and the speaker would keep the state from before the restore. So after a watch has
+ *       timed out or failed, the reflector checks the server's version, and lists again if the
+ *       server is behind.
+ * </ul>
+ *
+ * <p>Otherwise it avoids lists, which are costly when every node asks at once. {@code ReflectorIT}
+ * and {@code KubeSourceIT} show each rule.
  */
 public final class Reflector<T> implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);

@@ -3,7 +3,14 @@ package dev.starling.kube.watch;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a listener when a kind's state, error or completeness changes. Thread-safe. */
+/**
+ * Runs a listener when a kind's state, error or completeness changes. Thread-safe.
+ *
+ * <p>The allocator pauses while a watch is lost or has left objects out, and must learn at once
+ * when that ends. The {@link Reflector} checks after every event, so without this filter each event
+ * of a busy kind would wake the listener. {@code
+ * ReflectorIT.aListenerRunsForEachChangeOfTheStateAndNotForEvents} shows that.
+ */
 final class StatusChanges {
   private record Summary(KindStatus.State state, @Nullable String error, boolean complete) {}
 

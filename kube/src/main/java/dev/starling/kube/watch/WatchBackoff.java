@@ -2,7 +2,14 @@ package dev.starling.kube.watch;
 
 import java.util.random.RandomGenerator;
 
-/** Exponential backoff. Jitter shortens each delay by up to a half. */
+/**
+ * The delays between the retries of a list or watch. They double up to a limit, so that the
+ * speakers do not flood an API server that is failing.
+ *
+ * <p>When that server restarts, all speakers lose their watches at the same moment, and would retry
+ * in step. Jitter shortens each delay by up to a half, which spreads their lists. {@code
+ * WatchBackoffTest} shows the delays.
+ */
 final class WatchBackoff {
   private final long firstMillis;
   private final long maxMillis;

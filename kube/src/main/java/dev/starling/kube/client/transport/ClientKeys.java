@@ -14,7 +14,11 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 
-/** Reads a kubeconfig's client key. fabric8 guesses its algorithm, and misreads most but RSA. */
+/**
+ * Reads the client certificate and key of a kubeconfig. fabric8 guesses the key's algorithm, and
+ * misreads most but RSA. Without this class, a kubeconfig with such a key would work with kubectl
+ * and fail with Starling. {@code ClientKeysTest} tries each usual kind.
+ */
 final class ClientKeys {
   private ClientKeys() {}
 

@@ -16,7 +16,8 @@ import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Trusts only the cluster's CA, as kubectl does. fabric8 also trusts the JDK's public CAs, so any
- * of them could certify a fake API server, which would then supply the cluster key.
+ * of them could certify a fake API server, which would then supply the cluster key. {@code
+ * RealApiIT.anAuthorityThatOnlyTheJdkTrustsVouchesForNoApiServer} shows the refusal.
  */
 final class ClusterTrust {
   private ClusterTrust() {}

@@ -10,7 +10,13 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Delegates to another engine, but keeps the HTTP client from setting the URL's host as SNI. */
+/**
+ * Delegates to another TLS engine, but fixes the server name that the handshake announces (SNI).
+ *
+ * <p>{@link ServerName} creates an engine for a kubeconfig's {@code tls-server-name}, and the JDK's
+ * HTTP client then overwrites the SNI with the URL's host. A proxy that routes by SNI would pass
+ * the connection to the wrong server. Only {@link #setSSLParameters} does more than delegate.
+ */
 final class FixedSniEngine extends SSLEngine {
   private final SSLEngine real;
   private final List<SNIServerName> names;

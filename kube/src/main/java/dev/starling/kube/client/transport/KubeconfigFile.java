@@ -23,7 +23,14 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The current context of a kubeconfig, including the fields that fabric8 ignores. */
+/**
+ * The current context of a kubeconfig, including the fields that fabric8 ignores.
+ *
+ * <p>An operator expects a file that works with kubectl to work here. fabric8 alone would silently
+ * skip some fields, such as {@code tokenFile}, and the only symptom would be a refused request. So
+ * this class applies those that it can, lists the others for a warning, and refuses a file whose
+ * context leads to no server. {@code KubeconfigTest} shows each.
+ */
 public final class KubeconfigFile {
   private static final int HTTP_PORT = 80;
 

@@ -19,6 +19,10 @@ import javax.net.ssl.TrustManager;
 /**
  * Implements a kubeconfig's {@code tls-server-name}: the name replaces the URL's host in SNI and in
  * the check of the certificate. The JDK's HTTP client has no setting for that.
+ *
+ * <p>Such a kubeconfig reaches the API server through a tunnel or a proxy, at an address that the
+ * server's certificate does not list. Without this class, each handshake would fail. {@code
+ * RealApiIT.tlsServerNameReplacesTheHostInSniAndInTheCertificateCheck} shows that.
  */
 final class ServerName extends SSLContextSpi {
   private final SSLContext real;

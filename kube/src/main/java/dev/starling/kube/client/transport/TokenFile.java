@@ -6,7 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A bearer token in a file that the kubelet renews. A failed read keeps the last token. */
+/**
+ * A bearer token in a file that the kubelet renews. The token expires, so one that was read only at
+ * the start would later get 401 for every request. The file is therefore read for each request. A
+ * failed read keeps the last token. {@code ApiConnectionIT.aTokenThatWasRenewedIsUsedAtOnce} shows
+ * the renewal.
+ */
 public final class TokenFile implements OAuthTokenProvider {
   private final Path path;
   private volatile @Nullable String last;

@@ -15,7 +15,14 @@ import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** fabric8's HTTP client, together with the JDK's client that carries its requests. */
+/**
+ * fabric8's HTTP client, together with the JDK's client that carries its requests.
+ *
+ * <p>fabric8's defaults do not suit a speaker in three ways. They trust public CAs and misread
+ * client keys, so this class supplies its own TLS context. They let each stream buffer a quarter of
+ * the default heap. And fabric8 closes no connection, so each replaced client would leave its
+ * sockets and threads to the garbage collector.
+ */
 public final class Transport implements AutoCloseable {
   /** The JDK's default lets each stream buffer 16 MiB for a slow reader, on a heap of 64 MiB. */
   private static final String STREAM_WINDOW_BYTES = Integer.toString(256 << 10);

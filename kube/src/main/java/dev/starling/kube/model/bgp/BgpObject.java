@@ -8,7 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A custom resource of a {@link BgpKind}, or a password Secret.
+ * A custom resource of a {@link BgpKind}, or a password Secret, as it was written. The spec stays
+ * untyped until {@code plan.bgp} converts it. A reader that dropped a bad or unknown field would
+ * start a session without it, and nobody could tell the operator which field is at fault.
  *
  * @param created {@code metadata.creationTimestamp}, whose order as text is the order in time
  * @param spec a value is a String, Long, Boolean, List, Map or {@link #UNUSABLE}. Unknown fields

@@ -24,7 +24,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the balanced Services of each IP, with their ports and the weights of their nodes. */
+/**
+ * Decides which Services of an IP are balanced, at which ports, and what share of the new flows
+ * each node gets. Without a balance, the IP's owner takes all flows.
+ *
+ * <p>Suppose that a {@code Local} Service has one ready Pod on n1, three on n2 and none on n3. The
+ * weights are then 1, 3 and 0: each Pod gets the same load, and n3, which would drop the packets,
+ * gets none. Under the policy {@code Cluster} the nodes have equal weights.
+ *
+ * <p>The Services of a shared IP each keep their own ports and nodes. A Service that cannot be
+ * balanced stays with the owner, and its annotation is reported as ignored. {@code
+ * BalanceRulesTest} shows each rule.
+ */
 final class BalancePlanner implements ConnectionPlanner.Extension {
   /** The annotation of a Service that turns {@code balance} on or off. */
   static final String BALANCE = "starling.dev/balance";

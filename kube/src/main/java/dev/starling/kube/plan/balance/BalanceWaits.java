@@ -12,11 +12,18 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Withholds the weights of nodes that have ready Pods but should get no new flow. Not thread-safe.
+ * Withholds the weights of nodes that have ready Pods but should get no new flow of a balanced IP.
+ * Not thread-safe.
  *
- * <p>Each node withholds its own weight while it is cordoned or waits for its service proxy. It
- * then stops its offer, which is how the peers learn of it. An offer covers all Services of an IP,
- * so on a shared IP every node also delays the weight of a node that has just got its first Pod.
+ * <p>Suppose that the first Pod of a {@code Local} Service becomes ready on n2. Its kube-proxy
+ * drops the Service's packets until it has caught up, so flows that went to n2 at once would fail.
+ * Each node therefore withholds its own weight while it waits for its service proxy, and also while
+ * it is cordoned. It then stops its <em>offer</em> to take flows of the IP, which is how the peers
+ * learn of it.
+ *
+ * <p>An offer covers all Services of an IP. If n2 already serves another Service of a shared IP,
+ * its offer stands. So on a shared IP, every node also delays the weight of a node that has just
+ * got its first Pod. {@code BalanceRulesTest} shows both waits.
  */
 final class BalanceWaits implements FlowWaits {
   /** How long a node of a shared IP waits for its first weight in a Service. */

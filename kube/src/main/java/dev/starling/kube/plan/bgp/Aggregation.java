@@ -7,7 +7,15 @@ import java.math.BigInteger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Checks an aggregation length against the ranges of a pool. */
+/**
+ * Checks an advertisement's aggregation length against the ranges of a pool.
+ *
+ * <p>With {@code aggregationLength: 24}, a node announces the whole /24 around a Service's IP. If
+ * the pool has only a /28, that route would attract the traffic of addresses that belong to other
+ * machines. So an edit with such a length is refused, and a pool that has become too small gets
+ * host routes. {@code ServiceRoutesTest.anAggregateMustFitItsPoolAndOtherPoolsKeepIt} shows the
+ * check.
+ */
 final class Aggregation {
   private Aggregation() {}
 

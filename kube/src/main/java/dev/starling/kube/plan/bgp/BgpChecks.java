@@ -22,7 +22,18 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what is wrong with a set of BGP objects. The result is the same on every node. */
+/**
+ * Finds what is wrong with a set of BGP objects: bad fields, references to nothing, and objects
+ * that contradict each other, such as two peers with one address on one node.
+ *
+ * <p>MetalLB has an admission webhook for that, and Starling has none. So acceptance runs these
+ * checks on each edit, and keeps the last accepted version if the edit adds a violation. Otherwise
+ * one typo in a BGPPeer would end its session on every node.
+ *
+ * <p>All speakers must refuse the same edits. The checks therefore cover the objects of all nodes,
+ * and read no Secret. They use the planner's own converters, so that they accept what it can plan.
+ * {@code RefusedEditsTest} shows refusals.
+ */
 public final class BgpChecks {
   /** Stands in for each Secret, because a node reads only those of its own peers. */
   private static final Password ANY_PASSWORD = new Password("unread");

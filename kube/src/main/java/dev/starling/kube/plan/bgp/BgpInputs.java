@@ -15,7 +15,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Turns the settings into those inputs of the planners that involve BGP. */
+/**
+ * Turns the speaker's settings into those inputs of acceptance and planning that involve BGP.
+ *
+ * <p>A pool of the settings is converted to the objects that would describe it in MetalLB.
+ * Acceptance can then store it like an IPAddressPool, and its IPs in use stay announced in the same
+ * way after it is removed from the settings. {@code
+ * IpsInUseTest.aRoutedPoolOfTheSettingsKeepsItsRouteAndStaysOffLayer2} shows that.
+ */
 public final class BgpInputs {
   private BgpInputs() {}
 

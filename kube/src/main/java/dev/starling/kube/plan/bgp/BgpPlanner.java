@@ -36,10 +36,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds BGP to the plan of one node. It remembers its last plan and peers, so it serves one speaker
- * and one thread. The plan for layer 2 passes through unchanged.
+ * Adds BGP to the plan of one node: the routers that it peers with, and the Services whose IPs it
+ * announces to them. Without it, the node would have no session and no route on Kubernetes.
  *
- * <p>Speakers with and without BGP therefore elect the same owners.
+ * <p>The peers come from the settings, from BGPPeers, and from the Node's labels and annotations,
+ * in that order of precedence. Every eligible node announces an IP, unless the Service is
+ * <em>owner-only</em>; such a Service joins the election, and only its winner announces.
+ *
+ * <p>The plan for layer 2 passes through unchanged. If BGP could alter it, n1 with BGP and n2
+ * without would elect different owners while BGP is rolled out. {@code
+ * ServiceRoutesTest.theElectionOnLayer2IsThatOfASpeakerWithoutBgp} shows that.
+ *
+ * <p>The planner remembers its last peers and passwords, so that a bad edit ends no session. It
+ * therefore serves one speaker and one thread.
  */
 public final class BgpPlanner {
   /** The annotation of a Service or an IPAddressPool that lets only the owner announce. */
@@ -187,6 +196,11 @@ public final class BgpPlanner {
     return routes;
   }
 
+  /**
+   * Whether a kind or a needed Secret has not been read yet. The plan may then lack peers or routes
+   * that an earlier speaker had, so the backend frr-k8s leaves that speaker's object alone for a
+   * while.
+   */
   private boolean isPartial(BgpObjects objects) {
     return !Stream.concat(
             Stream.of(BgpKind.values()).map(BgpKind::resource),

@@ -2,7 +2,11 @@ package dev.starling.kube.plan.bgp;
 
 import java.util.function.Supplier;
 
-/** A field makes an object unusable. The message names the field, and never has a password. */
+/**
+ * A field makes a BGP object unusable. It ends the conversion of that one object, and the caller
+ * reports it and goes on with the next, so that one bad object does not stop the plan. The message
+ * goes to the log and the status, so it names the field and never has a password.
+ */
 final class InvalidObjectException extends RuntimeException {
   private final String reason;
 

@@ -7,8 +7,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Keeps this node's sessions while their Secret or the Node's annotations are unusable. The review
- * of edits sees neither, because both differ between nodes.
+ * Keeps this node's BGP sessions while their Secret or the Node's annotations are unusable.
+ *
+ * <p>Suppose that an operator mistypes the AS number in n1's annotation. The peer would vanish from
+ * the plan, its session would end, and the router would drop all routes through n1. Acceptance
+ * cannot refuse that edit, because it sees neither annotations nor Secrets, which differ between
+ * nodes. So the last valid version of each peer stays in force, and the fault is reported. {@code
+ * NodePeersTest.aBadEditKeepsThePeerUntilItsKeysAreRemoved} shows that.
  */
 final class LastPeers {
   private Map<String, List<PeerCandidate>> before = Map.of();

@@ -7,7 +7,14 @@ import dev.starling.frr.model.Router;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Parses the texts of fields, labels and annotations. Throws IllegalArgumentException. */
+/**
+ * Parses the numbers, durations and addresses in BGP objects, Node labels and annotations. The API
+ * server checks few of these texts, and FRR would refuse a bad value only when it is applied, far
+ * from its source.
+ *
+ * <p>Each method throws {@code IllegalArgumentException} with a sentence for the operator, to which
+ * the caller adds the field's name.
+ */
 final class Literals {
   static final long UNSIGNED_32_MAX = 0xffff_ffffL;
   static final int UNSIGNED_16_MAX = 0xffff;

@@ -22,7 +22,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The peers that one entry of {@code bgp.autodiscovery} finds on this node's Node. */
+/**
+ * Finds the BGP peers that one entry of {@code bgp.autodiscovery} describes in this node's labels
+ * and annotations.
+ *
+ * <p>Where each rack has its own router, n1 and n2 need different peers. Provisioning tools often
+ * write the router's address and AS onto the Node, and without this class the operator would need a
+ * BGPPeer for each rack or node.
+ *
+ * <p>A label wins over an annotation, and that over the entry's default. A Node without any of the
+ * keys has no such peer, which is no fault. {@code NodePeersTest} shows each rule.
+ */
 final class NodePeers {
   private static final Pattern SEPARATOR = Pattern.compile("[,_\\s]+");
 

@@ -7,7 +7,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Converts the node selectors of the settings. */
+/**
+ * Converts the node selectors of the settings, such as those of a peer or a pool, into Kubernetes
+ * label selectors. The planner then matches nodes by one rule for both sources, and a pool of the
+ * settings can be stored as a BGPAdvertisement. No terms select every node.
+ */
 final class NodeSelectors {
   private NodeSelectors() {}
 

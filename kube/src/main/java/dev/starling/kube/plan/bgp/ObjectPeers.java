@@ -11,7 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The peers that BGPPeers and BFDProfiles give this node. */
+/**
+ * Finds the peers that MetalLB's BGPPeers and BFDProfiles give this node. Without it, a cluster
+ * that comes from MetalLB would have no BGP session.
+ *
+ * <p>A BGPPeer that selects only other nodes is skipped before its spec is read, so that n1 fetches
+ * no password of n2's router. A bad BGPPeer is reported and leaves the others alone, and its own
+ * session stays as it was; see {@link LastPeers}. {@code ObjectPeersTest} shows both.
+ */
 final class ObjectPeers {
   private static final int MILLIS_MIN = 10;
   private static final int MILLIS_MAX = 60_000;

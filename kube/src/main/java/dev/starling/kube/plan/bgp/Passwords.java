@@ -15,8 +15,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Takes passwords from Secrets, and records which Secrets a plan needs. A password stays in force
- * when its Secret is deleted or damaged, because a session would not survive its loss.
+ * Takes the passwords of BGP sessions from Secrets, and records which Secrets a plan needs, so that
+ * only those are watched.
+ *
+ * <p>A router that expects a password drops every packet without it. So a peer does not start until
+ * its Secret has been read. And if that Secret is later deleted or damaged, the last password stays
+ * in force and the fault is reported; otherwise every node that uses it would lose its session at
+ * once. {@code ObjectPeersTest.aSessionNeverStartsWithoutItsPasswordAndNeverLosesIt} shows both.
  */
 final class Passwords {
   private static final String BASIC_AUTH = "kubernetes.io/basic-auth";

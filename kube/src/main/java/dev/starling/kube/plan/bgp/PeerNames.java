@@ -7,7 +7,15 @@ import dev.starling.kube.model.bgp.BgpKind;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The names that a peer can have on any node of the cluster. */
+/**
+ * The names that a BGP peer can have on any node of the cluster, to find typos in an
+ * advertisement's {@code peers}.
+ *
+ * <p>An advertisement for a misspelt peer is sent to nobody, and nothing else would report that.
+ * But n1 cannot compare the names with its own peers, since the advertisement may well name the
+ * router of n2. So only a name that no node can have is reported. {@code
+ * ServiceRoutesTest.misspeltNamesAreReportedAndPeersOfOtherNodesAreNot} shows that.
+ */
 final class PeerNames {
   private final Round round;
   private final Set<String> names = new HashSet<>();

@@ -22,7 +22,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the spec of one BGPPeer. */
+/**
+ * Converts the spec of one of MetalLB's BGPPeers into a session for FRR, with MetalLB's defaults.
+ * Both the planner and the checks of an edit use it.
+ *
+ * <p>A field that is unknown, unsupported or contradictory refuses the whole peer, and the fault
+ * names it. If a field such as {@code vrf} were skipped, the node would open a session that the
+ * operator did not ask for. {@code ObjectPeersTest} shows each field and each refusal.
+ */
 final class PeerSpec {
   /** The hold and keepalive times of MetalLB with FRR, which the routers are known to accept. */
   private static final Timers TIMERS = Timers.DEFAULT.with(180, null, null);

@@ -26,7 +26,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the rules of each pool, in BGPAdvertisements and Communities or in the settings. */
+/**
+ * Finds the {@link RouteRule}s of each pool: which nodes announce its IPs by BGP, to which peers,
+ * and with which prefix length and attributes. They come from BGPAdvertisements and Communities, or
+ * from the settings. A pool without a rule gets no route.
+ *
+ * <p>A bad advertisement is reported and skipped, and the others apply. An aggregate that does not
+ * fit its pool is replaced by host routes, so that the IPs stay reachable without attracting
+ * foreign addresses. {@code ServiceRoutesTest} shows both.
+ */
 public final class PoolRouteRules {
   /** The field that marks a pool which routers reach by static routes, in {@link #objectOf}. */
   private static final String STATIC = "static routes";

@@ -7,7 +7,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Collects the rejections of one plan: each once, printable, and limited in number and length. */
+/**
+ * Collects what one BGP plan could not apply, for the log and the status. Without these entries, an
+ * operator would see a missing session or route and no cause.
+ *
+ * <p>The texts quote objects that others write. So each is listed once, its control characters are
+ * replaced so that it cannot forge a log line, and their number and length are limited.
+ */
 final class Rejections {
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
   private static final int LENGTH_MAX = 500;

@@ -10,7 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the steps of one plan have in common.
+ * What the steps of one BGP plan have in common: the objects, this node's labels, and the list of
+ * what was rejected. The steps convert objects through {@link #convert}, so that a bad object is
+ * reported under its name and does not abort the plan.
  *
  * @param namespace MetalLB's
  * @param node this node's Node as last known; null if it was never seen

@@ -6,7 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A BGPAdvertisement, or the BGP settings of a pool.
+ * A BGPAdvertisement, or the BGP settings of a pool, in one form: which nodes announce which
+ * Services, and how. {@link PoolRouteRules} makes them, so that {@link ServiceRoutes} need not know
+ * which source a rule has.
  *
  * @param title its kind and name
  * @param advertisement null for a pool that routers reach by static routes

@@ -23,7 +23,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What one list of rules means for all Services of a pool that match exactly these rules. */
+/**
+ * What one list of {@link RouteRule}s means for the Services of a pool that match exactly these
+ * rules: which nodes may announce them, and which advertisements this node sends.
+ *
+ * <p>Working that out matches every rule against every node. Thousands of Services usually match
+ * the same few rules, so they share one scope, and its lists. A scope for each Service would make
+ * the time and heap of a plan grow with Services times nodes. {@code
+ * ServiceRoutesTest.tenThousandServicesShareTheirObjectsAndAnUnchangedPlanIsTheSame} shows the
+ * sharing.
+ */
 final class RouteScope {
   private static final Candidate ROUTED =
       new Candidate(0, new TreeSet<>(List.of(ServicePlan.ROUTED)));

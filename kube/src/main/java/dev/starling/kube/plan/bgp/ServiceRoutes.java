@@ -35,7 +35,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the rules of the pools to the Services, for one plan. */
+/**
+ * Decides, for one plan, which Services this node announces by BGP, and gives the reason for each
+ * that it does not.
+ *
+ * <p>A router spreads clients over all nodes that announce an IP. If n1 announced a {@code Local}
+ * Service without having a Pod of it, its share of the clients would fail. So a node announces only
+ * if a rule selects it, it is not excluded, the Service has an endpoint that it can use, and one of
+ * its peers takes the route.
+ *
+ * <p>An <em>owner-only</em> Service is announced by one node at a time. If it has no owner on layer
+ * 2, {@link #election} gives it an election of its own. {@code ServiceRoutesTest} shows each rule.
+ */
 final class ServiceRoutes {
   private static final String UNADVERTISED = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
 

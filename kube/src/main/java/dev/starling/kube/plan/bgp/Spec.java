@@ -17,8 +17,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to the fields of a spec. Each method throws {@link InvalidObjectException} for a bad
- * value. An empty text counts as missing, as it does in Go.
+ * Typed access to the fields of a BGP object's spec, which the watch keeps as it was written. An
+ * empty text counts as missing, as it does in Go, so that an object means what it means to MetalLB.
+ *
+ * <p>Each method throws {@link InvalidObjectException} with the field's path for a bad value, and
+ * {@link #only} does so for an unknown field. Otherwise a misspelt or mistyped field would silently
+ * get its default, and the session or route would differ from what the operator wrote.
  */
 final class Spec {
   private final String path;

@@ -22,8 +22,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Finds the gateway of each IP: that of its oldest Service with the annotation, or else that of its
- * pool. An IP that nobody announces has one too, because its connections may still drain.
+ * Finds the router for the replies of each IP: that of its oldest Service with the annotation, or
+ * else that of its pool.
+ *
+ * <p>Suppose that an IP is on a second network, and its clients are behind that network's router.
+ * Replies would follow the node's default route out of the first network, where a firewall or a
+ * reverse-path filter may drop them. The daemon therefore routes them through the gateway found
+ * here.
+ *
+ * <p>An IP that nobody announces has one too, because its connections may still drain. A bad
+ * annotation is reported, and leaves the pool's gateway in force. {@code GatewayPlannerTest} shows
+ * the order.
  */
 final class GatewayPlanner {
   /** The annotation of a Service or an IPAddressPool that names the routers for replies. */

@@ -1,4 +1,4 @@
-/** Connects {@code kube.source} to the daemon's links, kernel and status. */
+/** Connects {@code kube.pipeline} to the daemon's links, kernel and status. */
 @NullMarked
 package dev.starling.speaker.source.kubernetes;
 
