@@ -18,8 +18,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The updates that the writer has not processed yet. Only the latest value of each input is kept,
- * so the inbox stays bounded during a slow request, and producers never wait for one.
+ * Hands the speaker's state to the thread of {@link KubeWriter}. Thread-safe.
+ *
+ * <p>Suppose that the writer is stuck in a request to a frozen API server, while the owners of the
+ * Services change a hundred times. The planner and the watches must not wait for that request, and
+ * a plain queue would grow for as long as it lasts. So the inbox keeps only the latest value of
+ * each input, and of each status object. Conflicts are counted, so they are kept one by one, up to
+ * a limit. The writer takes everything at once when it is free again.
+ *
+ * <p>{@code KubeWriterIT#nobodyWaitsForAFrozenServerAndTheEndComesWithinASecond} shows it.
  */
 final class Inbox {
   private static final int CONFLICTS_MAX = 1_000;
@@ -129,7 +136,8 @@ final class Inbox {
   }
 
   /**
-   * Waits for updates, and passes them to {@code registrar}, the members before the owners.
+   * Waits for updates, and passes them to {@code registrar}. The members go before the owners,
+   * because the view decides who must report a Service that has lost its owner.
    *
    * @param dueNanos the deadline; {@link Long#MAX_VALUE} for none
    */

@@ -5,7 +5,14 @@ import dev.starling.kube.watch.store.ObjectSink;
 import dev.starling.kube.write.rules.KeySecret;
 import java.util.List;
 
-/** Passes the age of the key Secret to the writer. */
+/**
+ * Passes the metadata of the key's Secret from its watch to the writer: when the key was last
+ * rotated, and the Secret's resource version.
+ *
+ * <p>The leader needs the first to know when the next key is due, and the second as the condition
+ * of its write. Without this sink the writer would believe that there is no Secret, and would never
+ * rotate the key. The key itself does not pass here; {@code SecretWatch} reads it.
+ */
 public final class KeySecretSink implements ObjectSink<KeySecret> {
   private final KubeWriter writer;
   private volatile boolean known;

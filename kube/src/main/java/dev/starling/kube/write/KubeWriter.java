@@ -20,7 +20,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes to the API server on its own thread, so that updates never block. Thread-safe. */
+/**
+ * The thread that writes status objects, Events and the rotated key to the API server. Thread-safe.
+ *
+ * <p>Suppose that n1 dies and n2 takes its IPs, while the API server hangs because it ran on n1. n2
+ * should record that it is the owner, but must not wait for that. So each method here only leaves a
+ * value in the {@link Inbox}, and returns. The thread passes those values to the {@link Registrar},
+ * which decides the next write, and {@link WriteExchange} sends it. If the callers wrote
+ * themselves, a slow API server would hold up the planning of Services.
+ *
+ * <p>For the same reason, a bug in the writer ends only this thread, and {@link #close} gives up
+ * after a second. {@code KubeWriterIT} shows all three.
+ */
 public final class KubeWriter implements AutoCloseable {
   private static final long CLOSE_MILLIS = 1_000;
   private static final long LAST_WRITES_MILLIS = 800;
@@ -159,7 +170,7 @@ public final class KubeWriter implements AutoCloseable {
         endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(LAST_WRITES_MILLIS);
         registrar.leave(nowNanos);
       }
-      Write write = registrar.next(exchange.now(), nowNanos);
+      Write write = registrar.takeNext(exchange.now(), nowNanos);
       if (write != null) {
         registrar.answered(exchange.perform(write, nowNanos), System.nanoTime());
         dueNanos = System.nanoTime();
@@ -168,7 +179,7 @@ public final class KubeWriter implements AutoCloseable {
       } else {
         dueNanos = registrar.dueNanos(System.nanoTime());
       }
-      registrar.notes().forEach(tell);
+      registrar.takeNotes().forEach(tell);
       status = registrar.status(System.nanoTime());
       if (leaving && System.nanoTime() - endNanos >= 0) {
         return;

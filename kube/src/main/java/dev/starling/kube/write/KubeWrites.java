@@ -21,7 +21,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link KubeWriter}, with the watches of the status objects and the Secret that it writes. */
+/**
+ * Connects a {@link KubeWriter} to the API server, and to the watches of what it writes: the status
+ * objects, which name the node that announces each Service, and the key's Secret.
+ *
+ * <p>The writer sends only what differs from the API server's state, so it must see that state.
+ * Without the watches it would wait forever for its first list, and would write no status object.
+ * It would also miss an object that someone has deleted, those that a dead node has left behind,
+ * and the age of the key.
+ *
+ * <p>On layer 2 there is one object for each Service, and every speaker watches all. With BGP there
+ * is one for each Service and node, so a speaker watches only its own, and the leader also those of
+ * the nodes outside its view ({@link #watchOrphans}). {@code KubeWritesIT} shows both against a
+ * real API server.
+ */
 public final class KubeWrites implements AutoCloseable {
   private static final String NODE_LABEL = "metallb.io/node";
   private static final long WATCH_END_MILLIS = 50;

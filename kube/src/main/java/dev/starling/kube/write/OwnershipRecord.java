@@ -17,7 +17,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the owners of IPs into the {@link ServiceOwners} for status objects and Events. */
+/**
+ * Converts the owners of IPs into the owners of Services, for the status objects and Events.
+ *
+ * <p>The core elects an owner for each IP, and knows nothing of Kubernetes. An operator asks about
+ * a Service: which node announces {@code shop/web}, and if none does, why not? This class joins the
+ * election's result with the plan's verdict on each Service. A Service with two IPs has the owner
+ * of its deciding IP. One that the plan withholds, or that no node can announce, gets the reason.
+ * When {@code shop/web} moves from n1 to n2, the previous result supplies "before on n1".
+ *
+ * <p>Without it, the writer would not know which Services to write for, and an unannounced Service
+ * would get no Warning. {@code OwnershipRecordTest} has the cases.
+ */
 public final class OwnershipRecord {
   private OwnershipRecord() {}
 
@@ -68,10 +79,14 @@ public final class OwnershipRecord {
           String text = warnings.get(name.toString());
           if (text != null) {
             List<String> ips = service == null ? List.of() : service.ips();
-            services.put(name, new OwnedService(uid, ips, none, new Owner.Nobody(text, true)));
+            services.put(
+                name,
+                new OwnedService(uid, ips, none, new Owner.Nobody(text, /* failure= */ true)));
           } else if (service != null && service.owner() instanceof Owner.Nobody(String why, _)) {
             services.put(
-                name, new OwnedService(uid, service.ips(), none, new Owner.Nobody(why, false)));
+                name,
+                new OwnedService(
+                    uid, service.ips(), none, new Owner.Nobody(why, /* failure= */ false)));
           }
         });
     return new ServiceOwners(services);

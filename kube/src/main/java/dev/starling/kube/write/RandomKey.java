@@ -4,7 +4,12 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.function.Supplier;
 
-/** Makes keys as {@code starling keygen} does: 32 random bytes as base64url. */
+/**
+ * Makes the cluster keys that speakers write into the Secret, at the first start and at each
+ * rotation. The key authenticates the speakers' messages, so it comes from {@link SecureRandom}:
+ * whoever guessed it could forge them. It has the form that {@code starling keygen} prints, 32
+ * random bytes as base64url.
+ */
 public final class RandomKey implements Supplier<String> {
   private static final int KEY_BYTES = 32;
 

@@ -14,7 +14,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/** The requests that make up the writes. */
+/**
+ * Builds the HTTP requests for the writes of status objects, Events and the key. {@link
+ * WriteExchange} sends them.
+ *
+ * <p>A reply can be lost, and another speaker may write in between, so each request is safe to
+ * repeat or to arrive late. A status object is written by server-side apply, which creates or
+ * updates it. A deletion names the object's UID: if the leader n1 deletes n3's object just after n3
+ * has created it anew, the new one stays. An Event keeps its name in each attempt. A key names the
+ * Secret's resource version, so that two speakers cannot overwrite each other's keys.
+ *
+ * <p>The labels and fields are MetalLB's, so that tools which read its objects go on working.
+ * {@code RequestsTest} has the exact bodies.
+ */
 final class Requests {
 
   private static final String MANAGED = "?fieldManager=" + JsonBody.MANAGER;

@@ -11,7 +11,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the existing status objects to the writer. */
+/**
+ * Passes the status objects from a watch to the writer, which compares them with the Services that
+ * this node announces.
+ *
+ * <p>Suppose that someone deletes n1's object while n1's watch is down. No event tells n1 of that;
+ * the object is merely absent from the next list. So this sink remembers the names that it has
+ * passed on, and reports each one that a list lacks as deleted. Otherwise the writer would believe
+ * that the object exists, and would never write it again.
+ *
+ * <p>The sink also tells the writer when a list is complete, or that the CRD is missing, since the
+ * writer waits for that at its start.
+ */
 public final class StatusSink implements ObjectSink<SeenStatus> {
   private final KubeWriter writer;
   private final Map<String, String> uids = new ConcurrentHashMap<>();
@@ -21,6 +32,10 @@ public final class StatusSink implements ObjectSink<SeenStatus> {
     this.writer = writer;
   }
 
+  /**
+   * Objects to a list that is older than what the watch has shown, as from an API server with a
+   * stale cache. Such a list would bring deleted objects back, and lack new ones.
+   */
   @Override
   public @Nullable String doubt(ObjectList<SeenStatus> list) {
     long place = ApiObject.placeOf(list.version());

@@ -14,7 +14,17 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Performs writes, one at a time. */
+/**
+ * Sends one {@link Write} to the API server, and turns the reply into a {@link WriteOutcome}. It
+ * blocks, and never retries; the caller's rules decide that.
+ *
+ * <p>The same HTTP status means different things for different writes, and only this class knows
+ * which request it answers. A 404 to an apply means that the CRD is missing, and a 404 to a
+ * deletion is a success. "Already exists" for an Event means that an earlier attempt arrived, and
+ * only its reply was lost. Without these distinctions the writer would retry finished writes, or
+ * give up on ones that are still needed. {@code WriteExchangeTest#anAnswerHasItsMeaning} has the
+ * table.
+ */
 public final class WriteExchange {
   private static final WriteOutcome REFUSED = new WriteOutcome.Refused("");
   private static final WriteOutcome CONFLICTED = new WriteOutcome.Conflicted("");
@@ -82,6 +92,11 @@ public final class WriteExchange {
     }
   }
 
+  /**
+   * Writes the object, and then its status, which is a subresource. A 404 in the second step means
+   * that someone has deleted the object in between, so it counts as a conflict and both steps are
+   * repeated.
+   */
   private WriteOutcome apply(StatusContent content) throws IOException {
     WriteOutcome object =
         WriteReplies.outcome(

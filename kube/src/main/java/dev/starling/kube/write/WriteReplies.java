@@ -12,7 +12,18 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Maps the API server's responses to the outcomes of writes. */
+/**
+ * Sorts the API server's replies by what the writer should do next: wait with all writes, wait with
+ * one kind of write, or give up on this one.
+ *
+ * <p>A wrong choice hurts either way. If a 503 counted as a refusal, each Event during a restart of
+ * the API server would be lost. If the 403 of a namespace that is being deleted counted as a
+ * missing permission, one Event there would hold up the Events of all namespaces, and the log would
+ * blame the role. A body that is not JSON, as from a proxy, is judged by its status code alone.
+ *
+ * <p>{@code WriteExchangeTest#anAnswerHasItsMeaning} and {@code
+ * KubeWritesIT#aNamespaceThatIsGoingRefusesAndForbidsNothing} show it.
+ */
 final class WriteReplies {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;

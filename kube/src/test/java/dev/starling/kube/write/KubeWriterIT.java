@@ -37,7 +37,7 @@ class KubeWriterIT {
   private final CountDownLatch never = new CountDownLatch(1);
   private final KubeWriter writer =
       new KubeWriter(
-          new WriterRules("n1", true, true, null),
+          new WriterRules("n1", /* status= */ true, /* events= */ true, null),
           new WriteExchange(
               "n1",
               new WriterPlace("starling-system", "memberlist", "secretkey"),

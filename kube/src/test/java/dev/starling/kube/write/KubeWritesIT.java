@@ -122,7 +122,7 @@ class KubeWritesIT {
   }
 
   private KubeWrites start(String node, AnnouncingProtocol protocol, ApiConnection api) {
-    WriterRules rules = new WriterRules(node, true, true, null);
+    WriterRules rules = new WriterRules(node, /* status= */ true, /* events= */ true, null);
     KubeWrites writes = new KubeWrites(api, TIMES, rules, protocol, PLACE, notes::add);
     running.add(writes);
     writes.start();

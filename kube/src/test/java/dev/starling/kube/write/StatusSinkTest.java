@@ -13,7 +13,7 @@ class StatusSinkTest {
   private final StatusSink sink =
       new StatusSink(
           new KubeWriter(
-              new WriterRules("n1", true, false, null),
+              new WriterRules("n1", /* status= */ true, /* events= */ false, null),
               new WriteExchange(
                   "n1",
                   new WriterPlace("here", "memberlist", "secretkey"),

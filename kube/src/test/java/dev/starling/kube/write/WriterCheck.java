@@ -41,7 +41,7 @@ final class WriterCheck {
       Registrar registrar = registrar();
       registrar.secret(secret, 0);
       registrar.keysSettled(true, 0);
-      Write write = registrar.next(WALL, 1);
+      Write write = registrar.takeNext(WALL, 1);
       assertThat(write == null || write.equals(new Write.RotateKey(secret.resourceVersion())))
           .isTrue();
     }
@@ -49,7 +49,10 @@ final class WriterCheck {
 
   private static Registrar registrar() {
     return new Registrar(
-        new WriterRules("n1", true, true, Duration.ofHours(24)), AnnouncingProtocol.LAYER2, 1, 0);
+        new WriterRules("n1", /* status= */ true, /* events= */ true, Duration.ofHours(24)),
+        AnnouncingProtocol.LAYER2,
+        1,
+        0);
   }
 
   private static void answer(int code, String text) {

@@ -27,8 +27,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches frr-k8s's objects of one node, and writes that node's FRRConfiguration. It has its own
- * connection, because its last write follows the end of the other watches.
+ * This node's only way to frr-k8s, the program that runs FRR for it. The client writes the node's
+ * {@code FRRConfiguration}, which lists its BGP peers and routes. It watches that object, the Node,
+ * and frr-k8s's reports of the loaded routes and the sessions.
+ *
+ * <p>Without the writes, no route would be announced or withdrawn. Without the watches, the speaker
+ * would not notice that someone has edited the object, or that frr-k8s rejects it.
+ *
+ * <p>The client has its own connection. A speaker that stops deletes the object after its other
+ * watches have ended, and frr-k8s would go on attracting traffic to the node if that write were
+ * lost. {@code FrrK8sIT} runs it against a real API server.
  */
 public final class FrrK8sClient implements AutoCloseable {
   /** The API server waits up to 10 s for a webhook. */

@@ -14,7 +14,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Performs the writes of a {@link KeyGeneration} on a thread of its own. Thread-safe. */
+/**
+ * Writes a random cluster key into the Secret while that is empty. Thread-safe.
+ *
+ * <p>The chart installs the Secret without a key, and no speaker can join the group without one.
+ * {@link SecretWatch} tells this class what it sees, {@link KeyGeneration} decides when to write,
+ * and a thread of this class sends the write. It needs its own thread because a failed write must
+ * be repeated although the watch has no news, and a slow one must not hold up the watch that may
+ * bring another speaker's key.
+ *
+ * <p>Without it, the speakers of a new installation would wait until an operator wrote a key.
+ * {@code KeyGenerationIT#oneOfSixWritesWinsAndNoApplyResetsTheKey} shows it against a real API
+ * server.
+ */
 public final class KeyGenerator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyGenerator.class);
 

@@ -4,7 +4,17 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.KubernetesSection;
 
-/** Says why the Secret of a speaker with {@code kubernetes.generateKey} gives no key. */
+/**
+ * Tells the operator why the Secret gives no cluster key, and how to repair that. It applies with
+ * {@code kubernetes.generateKey}.
+ *
+ * <p>A speaker without a key waits, and its Pod is merely not ready. That looks the same whether
+ * the Secret is deleted, unreadable, malformed, or empty because the speakers may not write it.
+ * Each cause has another remedy, so each gets its own problem in the status and the log. Running
+ * speakers keep their key and report the same problems, so that the operator learns of them before
+ * the next Pod starts. {@code KeyGenerationIT#theStatusNamesAMalformedKeyAndAMissingRight} shows
+ * two.
+ */
 public final class KeyProblems {
   private final String secret;
 

@@ -23,9 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches one Secret, and passes each new value of its entry {@link #KEY} to a listener. A missing
- * Secret or entry is logged once and changes nothing. The value is neither stored nor logged. A
- * {@link #generating} watch also fills an empty Secret.
+ * Watches the Secret with the cluster key, and passes each new value of its entry {@link #KEY} to a
+ * listener.
+ *
+ * <p>The kubelet also updates the Pod's mounted copy of the Secret, but each node's kubelet does so
+ * at its own time. With this watch n1, n2 and n3 all learn of a new key at once. Without it, a
+ * rotation would wait for the slowest kubelet, and a new Pod that has only the new key could not
+ * talk to the others until then.
+ *
+ * <p>A deleted or unusable Secret changes nothing: the speakers keep the key that they have. The
+ * value is neither stored nor logged; a salted digest shows whether it is new. A {@link
+ * #generating} watch also fills an empty Secret. {@code SecretWatchIT} has the cases.
  */
 public final class SecretWatch implements AutoCloseable {
   /** The key of the Secret that holds the text. */
@@ -214,7 +222,11 @@ public final class SecretWatch implements AutoCloseable {
       }
     }
 
-    /** A watch begins with what its server has in its cache, which may be older than the GET. */
+    /**
+     * Whether a newer version has been seen. A watch begins with what its server has in its cache,
+     * which may be older than the GET, and would then bring the previous key back as a new one
+     * ({@code SecretWatchIT#anOlderKeyFromTheCacheOfAServerIsNotTaken}).
+     */
     private boolean isOld(ApiObject<KeyValue> object) {
       long place = ApiObject.placeOf(object.version());
       return place != ApiObject.NO_PLACE && place < newest;

@@ -3,9 +3,13 @@ package dev.starling.kube.write.rules;
 import dev.starling.kube.model.ObjectName;
 
 /**
- * The protocol whose announcements a {@link Registrar} records in status objects and Events. For
- * BGP, {@link OwnedService#interfaces} names the peers, and each speaker counts as the owner of the
- * Services that it announces.
+ * The protocol whose announcements a {@link Registrar} records, with MetalLB's names for its status
+ * objects and Events. It lets layer 2 and BGP share one set of rules, while each writes objects of
+ * its own kind.
+ *
+ * <p>On layer 2 a Service has one owner. With BGP several nodes announce it, so each speaker counts
+ * as the owner of the Services that it announces, and {@link OwnedService#interfaces} names its
+ * peers.
  */
 public enum AnnouncingProtocol {
   LAYER2("layer2", "ServiceL2Status", "servicel2statuses", "l2-"),

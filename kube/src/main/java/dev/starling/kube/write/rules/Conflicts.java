@@ -7,7 +7,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Counts foreign claims of service IPs, to limit the rate of Events about them. */
+/**
+ * Counts foreign claims of service IPs, to limit the rate of Events about them.
+ *
+ * <p>Suppose that a printer is configured with a Service's IP, and claims it by ARP again and
+ * again. The first claim gets a Warning at once. After that the printer gets one every ten minutes,
+ * with the number of claims in between. Otherwise it would use up the Service's allowance of
+ * Events, and delay those about a change of owner. At most 1,000 hosts are counted, so that frames
+ * from ever new MAC addresses cannot fill the heap.
+ *
+ * <p>{@code RegistrarEventsTest#aStrangerIsToldOfAtOnceAndThenEveryTenMinutes} shows it.
+ */
 final class Conflicts {
   private static final long EVENT_INTERVAL_MILLIS = 600_000;
   private static final int HOSTS_MAX = 1_000;

@@ -2,7 +2,15 @@ package dev.starling.kube.write.rules;
 
 import java.util.List;
 
-/** Builds the messages of Events. */
+/**
+ * Builds the messages of the Events that {@code kubectl describe service} shows: which node
+ * announces the Service, why none does, or which foreign host claims its IP. {@link ServiceEvents}
+ * decides when to post them.
+ *
+ * <p>Tools that were written for MetalLB parse the owner's name from its message, so ours begins
+ * with the same words. A long list of IPs is cut short, so that the reason still fits into the
+ * Event.
+ */
 final class EventText {
   private static final int IPS_MAX = 8;
 

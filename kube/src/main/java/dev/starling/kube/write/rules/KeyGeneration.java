@@ -4,10 +4,17 @@ import dev.starling.core.step.time.Instants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a speaker writes the cluster key into a Secret that has none. Each write is
- * conditional on the resource version at which the Secret was empty, so at most one succeeds, and a
- * repeated write is harmless. The outcome of a write only sets the time of the next one: every
- * speaker, also the one whose write succeeded, reads the key from its watch of the Secret.
+ * Decides when a speaker writes the cluster key into a Secret that has none.
+ *
+ * <p>n1, n2 and n3 start together, and all find the Secret empty. They cannot elect a writer,
+ * because they need the key to talk to one another. So each writes a random key, on the condition
+ * that the Secret still has the resource version at which it was empty. At most one write succeeds,
+ * and a repeated write is harmless. Without the condition, n2 could overwrite the key with which n1
+ * has already started, or one that an operator has just supplied.
+ *
+ * <p>The outcome of a write only sets the time of the next one. Every speaker, also the one whose
+ * write succeeded, reads the key from its watch of the Secret. {@code KeyGenerationSimTest} shows
+ * the race with and without the condition.
  */
 public final class KeyGeneration {
   /** The least time between two generated keys, in case a controller keeps emptying the Secret. */

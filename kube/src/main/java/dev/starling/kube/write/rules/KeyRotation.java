@@ -7,10 +7,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the leader writes a new key into the Secret. The current key must be old enough,
- * every member must have it, and nothing may have changed for a minute, so that rotations never
- * overlap. A partition may have two leaders; the write is conditional on the Secret's resource
- * version, so only one of them succeeds.
+ * Decides when the leader writes a new cluster key into the Secret, for the rotation on a schedule.
+ * Without it, a key would stay until an operator replaced it.
+ *
+ * <p>The key must be old enough, and the last rotation must be over. Suppose that n3 has not
+ * received the Secret's key, so n1 and n2 still accept its old one. A further rotation would retire
+ * no key, and would leave n3 further behind. So every member must have the key, and the leader, the
+ * members' keys and the Secret must not have changed for a minute.
+ *
+ * <p>A partition may have two leaders. The write is conditional on the Secret's resource version,
+ * so only one of them succeeds. {@code KeyRotationTest} has each condition, and {@code
+ * KeyRotationSimTest} runs ten days with two leaders at times.
  */
 public final class KeyRotation {
   /** The Secret's annotation with the time of the last rotation, in RFC 3339 format. */

@@ -5,7 +5,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members of the current view.
+ * The members of the current view, which are the speakers that this one is in a group with. The
+ * writer needs them to tell a dead node's status objects from a living one's, and to know whether
+ * it must write what no owner is left to write.
  *
  * @param nodes the members' node names, including this node
  * @param leader whether this speaker does the cluster-wide writes and cleans up after dead nodes.

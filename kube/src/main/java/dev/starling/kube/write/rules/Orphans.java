@@ -11,12 +11,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds status objects whose node has left the view. After a delay the leader deletes them, which
- * is called a sweep. An object that reappears proves that its node is alive in another partition,
- * so the next delay is much longer and the two sides do not keep undoing each other's writes.
+ * Decides when to delete the status objects of a node that has left the view. Such a deletion is
+ * called a <i>sweep</i>.
  *
- * <p>The leader may be unable to reach the API server. If a dead node's objects stay for five more
- * minutes, the other members act as its backup, one after another.
+ * <p>n3 loses power, and n2 takes over its Services. Each speaker deletes only its own objects, and
+ * Kubernetes keeps n3's as long as its Pod exists. {@code kubectl} would thus show two owners for
+ * each of those Services. So the leader n1 sweeps n3's objects after 15 s, unless n3 is back by
+ * then.
+ *
+ * <p><b>A partition.</b> n3 may be alive, cut off from n1 but not from the API server. It then
+ * writes its objects again, and the two would undo each other's writes forever. So an object that
+ * reappears gets ten minutes, and twice as long each further time ({@code
+ * RegistrarSimTest#halvesOfASplitThatBothReachTheServerDoNotFight}).
+ *
+ * <p><b>A leader without the API server.</b> If none of n3's objects is deleted for five more
+ * minutes, the other members sweep as the leader's backup, 10 s apart ({@code
+ * RegistrarTest#othersRemoveWhatTheDeadHaveLeftIfTheLeaderDoesNot}).
  */
 final class Orphans {
   private static final long FIRST_WAIT_MILLIS = 15_000;
@@ -29,7 +39,10 @@ final class Orphans {
   private final String self;
 
   private final SortedMap<String, Absence> absences = new TreeMap<>();
+
+  /** The node label of each object that this speaker is to delete, by the object's UID. */
   private final Map<String, String> marked = new HashMap<>();
+
   private SortedSet<String> memberLabels = new TreeSet<>();
   private boolean viewKnown;
   private boolean leader;
@@ -83,7 +96,7 @@ final class Orphans {
     Absence absence = absences.get(label);
     if (absence == null && absences.size() < NODES_MAX) {
       long next = Instants.after(nowNanos, FIRST_WAIT_MILLIS);
-      absences.put(label, new Absence(nowNanos, 0, next, /* deletionSeen= */ false));
+      absences.put(label, new Absence(nowNanos, /* sweeps= */ 0, next, /* deletionSeen= */ false));
     } else if (absence != null && absence.nextNanos() == Instants.NEVER) {
       long wait = Instants.doubled(NEXT_WAIT_MILLIS, absence.sweeps() - 1, WAIT_MILLIS_MAX);
       absences.put(label, absence.next(absence.sweeps(), Instants.after(nowNanos, wait)));
@@ -124,7 +137,7 @@ final class Orphans {
    *
    * @return whether this speaker has cancelled its deletions for the node
    */
-  boolean deletionFailed(String nodeLabel, long nowNanos) {
+  boolean cancelIfBackup(String nodeLabel, long nowNanos) {
     if (leader || !marked.values().removeIf(nodeLabel::equals)) {
       return false;
     }

@@ -1,6 +1,10 @@
 package dev.starling.kube.write.rules;
 
-/** The owner of a Service, or the reason why it has none. */
+/**
+ * The node that announces a Service, or the reason why none does. It decides what is written for
+ * the Service: a {@link Node} gets a status object and the Event {@code nodeAssigned}. {@link
+ * Nobody} gets no object, and a Warning if an operator must act.
+ */
 public sealed interface Owner {
   /**
    * A node owns the Service.

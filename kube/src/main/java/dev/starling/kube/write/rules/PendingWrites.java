@@ -13,8 +13,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending writes, at most one for each object. A write that replaces a pending one keeps its
- * place in the queue.
+ * The queue of writes to the API server, with at most one write for each object.
+ *
+ * <p>Suppose that a Service moves to n1, away and back while the API server is down. A plain queue
+ * would grow with each move, and n1 would replay that history when the server returns. Here a write
+ * replaces the pending one with the same {@link Write#key}, so only the latest state is sent. It
+ * keeps the earlier of the two due times, or an object that keeps changing would never be written.
+ * A failed write does not return over a newer one.
+ *
+ * <p>Each write that is dropped is counted for the metrics. {@code PendingWritesTest} has the
+ * cases.
  */
 final class PendingWrites {
   /** The queue's capacity. Further writes are dropped as {@link WriteDropReason#QUEUE_FULL}. */

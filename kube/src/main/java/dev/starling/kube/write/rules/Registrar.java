@@ -14,11 +14,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the writes that keep the API server's status objects, Events and key up to date. The
- * caller passes in state changes, in any order and as often as it likes. It takes one write from
- * {@link #next}, and must pass the result to {@link #answered} before it takes another. Only the
- * latest write for each object is queued, so no history is replayed after an outage of the API
- * server. Not thread-safe.
+ * Decides the next write to the API server: a status object, which names the node that announces a
+ * Service; an Event; or a new cluster key. Not thread-safe.
+ *
+ * <p>n1 dies, and n2 takes over 300 Services, perhaps while the API server is down. {@link
+ * Statuses}, {@link ServiceEvents} and {@link KeyRotation} each say what should be written. This
+ * class passes them the speaker's state, and decides in which order and how fast their writes go
+ * out: status objects first, within a rate limit, and with growing pauses while the server fails.
+ * Only the latest write for each object is queued. Without that, n2 would flood a struggling
+ * server, lose the writes that fail, or replay old owners after an outage.
+ *
+ * <p>The caller passes in state changes, in any order and as often as it likes. It takes one write
+ * from {@link #takeNext}, and must pass the result to {@link #answered} before it takes another.
+ * {@code RegistrarTest} has the single cases, and {@code RegistrarSimTest} runs several speakers
+ * through faults.
  */
 public final class Registrar {
   private static final long FIRST_LIST_MILLIS_MAX = 30_000;
@@ -46,7 +55,13 @@ public final class Registrar {
   private PendingWrites.@Nullable Entry inFlight;
   private @Nullable ServiceOwners owners;
   private Instant wall = Instant.EPOCH;
+
+  /**
+   * Whether Events wait for the first list of the status objects, which they do for up to 30 s.
+   * That list shows which Services this node owned before a restart, and those need no Event.
+   */
   private boolean statusesAwaited;
+
   private boolean leaving;
 
   /**
@@ -167,11 +182,11 @@ public final class Registrar {
   }
 
   /**
-   * Returns the next write that is due, or null.
+   * Takes the next write that is due from the queue, or returns null.
    *
    * @throws IllegalStateException if the previous write has not been {@link #answered}
    */
-  public @Nullable Write next(Instant wallTime, long nowNanos) {
+  public @Nullable Write takeNext(Instant wallTime, long nowNanos) {
     if (inFlight != null) {
       throw new IllegalStateException("not answered yet: " + inFlight.write());
     }
@@ -195,7 +210,7 @@ public final class Registrar {
     return null;
   }
 
-  /** Records the result of the write that {@link #next} returned last. */
+  /** Records the result of the write that {@link #takeNext} returned last. */
   public void answered(WriteOutcome outcome, long nowNanos) {
     PendingWrites.Entry tried = inFlight;
     if (tried == null) {
@@ -220,7 +235,7 @@ public final class Registrar {
     }
   }
 
-  /** Returns when to call {@link #next} again if no input arrives before. */
+  /** Returns when to call {@link #takeNext} again if no input arrives before. */
   public long dueNanos(long nowNanos) {
     long due = rules.status() ? statuses.dueNanos() : Instants.NEVER;
     if (rotation != null) {
@@ -236,7 +251,7 @@ public final class Registrar {
   }
 
   /** Returns and clears the notes for the log. */
-  public List<WriteNote> notes() {
+  public List<WriteNote> takeNotes() {
     List<WriteNote> since = List.copyOf(notes);
     notes.clear();
     return since;

@@ -6,7 +6,12 @@ import java.util.Map;
 
 /**
  * The delay before this speaker repairs a status object that another program changed or deleted.
- * The delay doubles each time, because that program may repeat the change.
+ *
+ * <p>Suppose that a controller deletes n1's object each time it appears. If n1 wrote it again at
+ * once, the two would load the API server in an endless loop. So the delay starts at a second, and
+ * doubles up to ten minutes. A single accident is still repaired quickly.
+ *
+ * <p>{@code RegistrarTest#whatAnotherProgramKeepsRemovingIsMendedLessAndLessOften} shows it.
  */
 final class RepairBackoff {
   private static final long FIRST_WAIT_MILLIS = 1_000;
@@ -19,7 +24,7 @@ final class RepairBackoff {
   private record ForeignChanges(int times, long lastNanos) {}
 
   /** Counts a foreign change, and returns the count. An hour without a change resets it. */
-  int count(String name, long nowNanos) {
+  int recordChange(String name, long nowNanos) {
     ForeignChanges last = byName.get(name);
     int times = 1;
     if (last != null && Instants.millisBetween(last.lastNanos(), nowNanos) < RESET_MILLIS) {

@@ -9,10 +9,19 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retry delays for the API server. An unreachable or throttling server delays all writes,
- * exponentially and with jitter. A missing permission or resource delays only that kind of write,
- * and is logged only if it lasts: an API server that has just started forbids everything and serves
- * no custom resources.
+ * Decides how long writes wait after the API server has failed one, and which failures are worth a
+ * line in the log.
+ *
+ * <p><b>The server is unreachable or throttles.</b> All writes wait, twice as long after each
+ * failure and up to 30 s, or as long as the server asks. The delay has jitter. Otherwise all
+ * speakers would retry without a pause, or all at the same moment, against a server that is just
+ * recovering.
+ *
+ * <p><b>A permission or a resource is missing.</b> Only that kind of write waits, so a cluster
+ * without MetalLB's CRD still gets its Events. The log says so once, and only after 10 s, because
+ * an API server that has just started forbids everything and serves no custom resources.
+ *
+ * <p>{@code RetryBackoffTest} has the cases.
  */
 final class RetryBackoff {
   private static final long FIRST_WAIT_MILLIS = 250;

@@ -7,7 +7,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A status object as read from the API server. A missing string is empty.
+ * A status object as the API server has it, written by any speaker or by MetalLB. {@link Statuses}
+ * compares it with the desired {@link StatusContent}, to see whether it must be written or deleted.
+ * A missing string is empty.
  *
  * @param service the Service that its labels name
  * @param nodeLabel the label {@code metallb.io/node}

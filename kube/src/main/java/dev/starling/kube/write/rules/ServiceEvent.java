@@ -3,7 +3,8 @@ package dev.starling.kube.write.rules;
 import dev.starling.kube.model.ObjectName;
 
 /**
- * An Event on a Service.
+ * A Kubernetes Event on a Service, as {@code kubectl describe service} shows it. {@link
+ * ServiceEvents} creates it, and it waits in the queue until the API server has answered.
  *
  * @param uid the Service's UID
  * @param name the Event's name; every attempt uses the same, so that a retry creates no duplicate

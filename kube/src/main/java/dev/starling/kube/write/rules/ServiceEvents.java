@@ -15,10 +15,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which Events to post: at most one for each change of owner. The new owner posts it. If
- * there is none, the previous owner does, or the leader if the previous owner has left the view.
- * Only the latest state of a Service is queued. Speakers with the same view post no duplicate,
- * unless the speaker that reported a missing owner leaves soon after.
+ * Decides which Kubernetes Events this speaker posts on Services: for a change of owner, a foreign
+ * host that claims an IP, and an ignored annotation.
+ *
+ * <p>A Service moves from n1 to n2, and n1, n2 and n3 all see that. If each posted, the operator
+ * would read of three moves. So only the new owner n2 posts. If the Service has no new owner, the
+ * previous owner n1 posts, or the leader if n1 has left the view. The others remember that Event
+ * for a minute, in case its speaker dies before it has posted. Only then can speakers with the same
+ * view post a duplicate.
+ *
+ * <p>An Event waits 250 ms, and the Warning that no node can announce a Service waits 5 s. Only the
+ * latest state of a Service is queued, so a change that reverts in that time leaves no Event. Rate
+ * limits for each Service and for all together keep a flapping owner or a large failover from
+ * flooding the API server. {@code RegistrarEventsTest} has the cases.
  */
 final class ServiceEvents {
   private static final long DEBOUNCE_MILLIS = 250;
@@ -115,6 +124,10 @@ final class ServiceEvents {
         });
   }
 
+  /**
+   * Whether this speaker reports that a Service has no owner. {@code last} was its owner, or is
+   * empty.
+   */
   private boolean isResponsible(String last) {
     return last.equals(self) || (members.leader() && !members.nodes().contains(last));
   }

@@ -6,7 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The owners of all Services, as this speaker sees them.
+ * The owners of all Services, as this speaker sees them. The speaker hands the writer this whole
+ * state and not single changes, so the writer may skip states while the API server is slow, and
+ * still ends with the right status objects and Events.
  *
  * @param services all Services with a service IP; a missing one counts as deleted
  */

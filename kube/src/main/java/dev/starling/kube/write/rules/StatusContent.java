@@ -7,7 +7,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The desired content of a status object.
+ * What a status object should say: that this node announces a Service, and where. {@link Statuses}
+ * keeps one for each Service that this speaker owns, and writes it unless the API server {@link
+ * #isIn has it already}.
  *
  * @param node the Service's owner
  * @param interfaces the interfaces on which it is announced, or empty for all; for BGP, the peers

@@ -7,8 +7,16 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Derives the name of a status object from its Service and its node. Each node has its own objects,
- * so no speaker updates another's, and the name can be recomputed from the labels.
+ * Derives the name of a status object, which records that a node announces a Service, from that
+ * Service and that node.
+ *
+ * <p>When a Service moves from n1 to n2, n2 creates its own object and n1 deletes its own. With one
+ * name for the Service, n1's late deletion could remove what n2 has just written. With random
+ * names, a retry or a restarted speaker would create a second object. Anyone can also recompute the
+ * name from an object's labels, which tells Starling's objects from MetalLB's, so that those are
+ * left alone.
+ *
+ * <p>The names must therefore stay the same in every release, which {@code StatusNamesTest} checks.
  */
 public final class StatusNames {
   /** Kubernetes' limit for a label value. */

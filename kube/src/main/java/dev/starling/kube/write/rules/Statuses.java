@@ -15,9 +15,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one status object for each Service that this speaker owns, and deletes this node's other
- * status objects. It compares the desired and the actual state of each object, so it repeats no
- * write after an outage of the API server.
+ * Keeps one status object (a {@code ServiceL2Status} or {@code ServiceBGPStatus}) for each Service
+ * that this speaker owns, so that {@code kubectl} shows which node announces it.
+ *
+ * <p>When a Service moves from n1 to n2, n2 writes its object and n1 deletes its own. {@link
+ * Orphans} decides when a dead node's objects go, and MetalLB's are left alone. Without this class
+ * the objects would be missing, or would name former owners.
+ *
+ * <p>It acts on the difference between the desired and the actual objects, and not on changes of
+ * owner. So a restarted speaker writes nothing that is already there, an outage of the API server
+ * leaves only the final state to write, and an object that someone else deletes is written again. A
+ * write waits 250 ms, so a failover that reverts at once costs none.
+ *
+ * <p>The actual state has two sources: the watch, and the replies to this speaker's writes. The
+ * watch may lag behind the replies, and would then make a finished write look undone. Most of the
+ * fields below serve to ignore such late news. {@code RegistrarTest} has the cases.
  */
 final class Statuses {
   private static final long DEBOUNCE_MILLIS = 250;
@@ -45,6 +57,11 @@ final class Statuses {
   private final RepairBackoff repairs = new RepairBackoff();
   private final SortedMap<String, StatusContent> wanted = new TreeMap<>();
   private final SortedMap<String, SeenStatus> seen = new TreeMap<>();
+
+  /**
+   * The last successful write under each name. If the same content must be written again, another
+   * program has changed the object, and {@link RepairBackoff} sets the delay.
+   */
   private final Map<String, StatusContent> written = new HashMap<>();
 
   /**
@@ -272,7 +289,7 @@ final class Statuses {
   /** Handles a deletion that failed and is queued for a retry. */
   void deletionFailed(String name, long nowNanos) {
     SeenStatus status = seen.get(name);
-    if (status != null && orphans.deletionFailed(status.nodeLabel(), nowNanos)) {
+    if (status != null && orphans.cancelIfBackup(status.nodeLabel(), nowNanos)) {
       sweepNotes.remove(status.nodeLabel());
       objectsOf(status.nodeLabel()).forEach(left -> reconcile(left.name(), nowNanos));
     }
@@ -352,6 +369,10 @@ final class Statuses {
     return names;
   }
 
+  /**
+   * Queues or cancels the write for one object. It waits for the first list and the first owners,
+   * because until then every object would look missing or unwanted.
+   */
   private void reconcile(String name, long nowNanos) {
     StatusContent want = wanted.get(name);
     SeenStatus actual = seen.get(name);
@@ -379,7 +400,7 @@ final class Statuses {
     }
     long wait = DEBOUNCE_MILLIS;
     if (want.equals(written.get(name))) {
-      int times = repairs.count(name, nowNanos);
+      int times = repairs.recordChange(name, nowNanos);
       wait = RepairBackoff.waitMillis(times);
       if (times == FOREIGN_CHANGES_TO_LOG) {
         notes.accept(new WriteNote.StatusDisturbed(want.service(), times));
@@ -392,6 +413,10 @@ final class Statuses {
     return status.isOurs() && (status.nodeLabel().equals(selfLabel) || orphans.isMarked(status));
   }
 
+  /**
+   * Returns when to delete an object that is not wanted. This node's object stays longer if its
+   * Service has no other owner, because the Service may come back here, above all after a restart.
+   */
   private long deletionNanos(SeenStatus status, long nowNanos) {
     if (leaving || !status.nodeLabel().equals(selfLabel)) {
       return nowNanos;

@@ -1,6 +1,9 @@
 package dev.starling.kube.write.rules;
 
-/** One idempotent change at the API server. */
+/**
+ * One change at the API server. The rules queue it in {@link PendingWrites}, and {@code
+ * WriteExchange} sends it. Each is idempotent, because a write whose reply is lost is sent again.
+ */
 public sealed interface Write {
   /** Identifies what is written. A newer write replaces a pending one with the same key. */
   String key();

@@ -1,6 +1,9 @@
 package dev.starling.kube.write.rules;
 
-/** Why a write was dropped. */
+/**
+ * Why a write was never sent, or was given up. The metrics count the drops by reason, so that an
+ * operator can tell a write that was no longer needed from one that is lost.
+ */
 public enum WriteDropReason {
   /** The state changed back before the write was sent. */
   REVERTED("reverted"),

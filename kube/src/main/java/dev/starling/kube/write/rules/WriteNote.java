@@ -2,7 +2,14 @@ package dev.starling.kube.write.rules;
 
 import dev.starling.kube.model.ObjectName;
 
-/** A log message about the writes. It is emitted once for a condition, not for each attempt. */
+/**
+ * A log message about the writes to the API server. The rules are pure, so they return these notes,
+ * and the daemon logs them. A failing write moves no IP, so it would otherwise be easy to miss that
+ * status objects and Events have stopped.
+ *
+ * <p>A note is made once for a condition, and not for each attempt, so that an outage does not
+ * flood the log.
+ */
 public sealed interface WriteNote {
   /** Writes fail, and are retried until they succeed. */
   record WritesFailing(String why) implements WriteNote {}

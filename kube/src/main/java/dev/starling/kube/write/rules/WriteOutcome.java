@@ -1,6 +1,10 @@
 package dev.starling.kube.write.rules;
 
-/** The result of one attempt to write. */
+/**
+ * The result of one attempt to write to the API server. {@code WriteExchange} derives it from the
+ * HTTP reply. The cases differ in what the rules do next: nothing, delay all writes, delay one kind
+ * of write, or repeat or drop this one.
+ */
 public sealed interface WriteOutcome {
   /**
    * The API server has the object, from this attempt or an earlier one.

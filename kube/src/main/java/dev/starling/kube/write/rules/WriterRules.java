@@ -4,7 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects what a speaker writes.
+ * Selects what a speaker writes to the API server, from its settings. {@link Registrar} queues
+ * nothing of a kind that is off, so the speaker then needs no permission for it.
  *
  * @param node this speaker's node
  * @param status whether it writes status objects

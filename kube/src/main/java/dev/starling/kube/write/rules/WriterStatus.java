@@ -7,7 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's counters and state, for the metrics and the status.
+ * The counters and the state of the writer of status objects, Events and the key. The writer's
+ * thread publishes it, and the metrics and the status read it. Failing writes move no IP, so this
+ * is where monitoring sees them.
  *
  * @param attempts the attempts since the start, by kind and result, such as {@code status/written}.
  *     The entry {@code writer/ended} is 1 if a bug has stopped the writer.

@@ -30,7 +30,7 @@ class KeyRotationSimTest {
   void aKeyIsRotatedOnceADayAndNeverBeforeTheLastOneIsEverywhere(long seed) {
     chance = new SplittableRandom(seed);
     for (int i = 0; i < SPEAKERS; i++) {
-      WriterRules rules = new WriterRules("n" + i, false, false, DAY);
+      WriterRules rules = new WriterRules("n" + i, /* status= */ false, /* events= */ false, DAY);
       speakers.add(new Registrar(rules, AnnouncingProtocol.LAYER2, chance.nextLong(), 0));
     }
     for (int step = 0; step < STEPS; step++) {
@@ -60,7 +60,7 @@ class KeyRotationSimTest {
         speaker.secret(new KeySecret(Long.toString(version), START, at), nowNanos);
       }
       speaker.keysSettled(step >= settledAtStep, nowNanos);
-      Write write = speaker.next(wall, nowNanos);
+      Write write = speaker.takeNext(wall, nowNanos);
       if (write instanceof Write.RotateKey(String of)) {
         assertThat(step).isGreaterThanOrEqualTo((int) settledAtStep);
         speaker.answered(rotate(of, step, wall), nowNanos);

@@ -36,11 +36,11 @@ abstract class RegistrarCase {
 
   List<Write> all(WriteOutcome outcome) {
     List<Write> writes = new ArrayList<>();
-    Write write = registrar.next(WALL, nowNanos);
+    Write write = registrar.takeNext(WALL, nowNanos);
     while (write != null) {
       writes.add(write);
       registrar.answered(outcome, nowNanos);
-      write = registrar.next(WALL, nowNanos);
+      write = registrar.takeNext(WALL, nowNanos);
     }
     return writes;
   }

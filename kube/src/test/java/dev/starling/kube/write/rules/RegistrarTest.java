@@ -93,7 +93,7 @@ class RegistrarTest extends RegistrarCase {
     pass(1);
     String name = World.seen("web", "n3", "u3", 5).name();
     assertThat(all(new WriteOutcome.Deleted())).containsExactly(new Write.DeleteStatus(name, "u3"));
-    assertThat(registrar.notes()).containsExactly(new WriteNote.OrphansSwept("n3", 1, 15_000));
+    assertThat(registrar.takeNotes()).containsExactly(new WriteNote.OrphansSwept("n3", 1, 15_000));
     registrar.statusSeen(World.seen("web", "n3", "u4", 9), nowNanos);
     pass(599_000);
     assertThat(all(new WriteOutcome.Deleted())).isEmpty();
@@ -112,10 +112,10 @@ class RegistrarTest extends RegistrarCase {
     assertThat(all(new WriteOutcome.Unreachable("away"))).hasSize(1);
     pass(299_999);
     assertThat(all(new WriteOutcome.Deleted())).as("all were away").isEmpty();
-    assertThat(registrar.notes()).isEmpty();
+    assertThat(registrar.takeNotes()).isEmpty();
     pass(1);
     assertThat(all(new WriteOutcome.Deleted())).hasSize(2);
-    assertThat(registrar.notes()).containsExactly(new WriteNote.OrphansSwept("n3", 2, 615_000));
+    assertThat(registrar.takeNotes()).containsExactly(new WriteNote.OrphansSwept("n3", 2, 615_000));
   }
 
   @Test
@@ -147,7 +147,8 @@ class RegistrarTest extends RegistrarCase {
       }
     }
     assertThat(mended).isBetween(9, 13);
-    assertThat(registrar.notes()).contains(new WriteNote.StatusDisturbed(World.service("web"), 3));
+    assertThat(registrar.takeNotes())
+        .contains(new WriteNote.StatusDisturbed(World.service("web"), 3));
   }
 
   @Test
@@ -246,7 +247,7 @@ class RegistrarTest extends RegistrarCase {
     List<Write> writes = written();
     assertThat(writes).hasSize(2).contains(apply("dns"));
     assertThat(events(writes)).hasSize(1);
-    assertThat(registrar.notes().getFirst()).isEqualTo(new WriteNote.WritesFailing("away"));
+    assertThat(registrar.takeNotes().getFirst()).isEqualTo(new WriteNote.WritesFailing("away"));
   }
 
   @Test
@@ -258,7 +259,7 @@ class RegistrarTest extends RegistrarCase {
     assertThat(written()).isEmpty();
     pass(60_000);
     assertThat(written()).containsExactly(new Write.RotateKey("7"));
-    assertThat(registrar.notes()).containsExactly(new WriteNote.KeyRotated("100"));
+    assertThat(registrar.takeNotes()).containsExactly(new WriteNote.KeyRotated("100"));
     pass(60_000);
     assertThat(written()).isEmpty();
   }

@@ -52,7 +52,7 @@ final class SimSpeaker {
     this.server = server;
     this.chance = chance;
     this.nowNanos = nowNanos;
-    WriterRules rules = new WriterRules(node, true, true, null);
+    WriterRules rules = new WriterRules(node, /* status= */ true, /* events= */ true, null);
     registrar = new Registrar(rules, protocol, chance.nextLong(), nowNanos);
     server.objects().values().forEach(status -> hear(status.name(), status));
     later(registrar::statusesListed);
@@ -129,12 +129,12 @@ final class SimSpeaker {
         nowNanos = answerNanos;
         registrar.answered(answer, nowNanos);
         answer = null;
-        registrar.notes();
+        registrar.takeNotes();
       }
       while (!inbox.isEmpty() && nowNanos - inbox.getFirst().atNanos() >= 0) {
         inbox.removeFirst().act().accept(nowNanos);
       }
-      Write write = registrar.next(Instant.EPOCH, nowNanos);
+      Write write = registrar.takeNext(Instant.EPOCH, nowNanos);
       if (write != null) {
         check(write);
         answer = server.perform(node, write);

@@ -14,8 +14,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Compares what frr-k8s reports with what is desired. frr-k8s reports a reload up to 30 s late, so
- * a route counts as sent until a problem says otherwise.
+ * Works out which routes have reached the routers, from what frr-k8s reports. The result feeds the
+ * status, and tells the core which BGP sessions work.
+ *
+ * <p>Suppose that n1 has written a new prefix into its {@code FRRConfiguration}, and frr-k8s does
+ * not list it yet. That is normal, because frr-k8s reports a reload up to 30 s late. So the route
+ * counts as sent until there is an <i>obstacle</i>: a failed request, an error of frr-k8s, or 75 s
+ * without a report. Without that patience each new Service would raise a problem. Without the
+ * limit, a node on which frr-k8s has stopped would show its routes as announced forever.
+ *
+ * <p>{@code FrrK8sTest#aRouteCountsAsSentUntilFrrK8sIsOverdue} shows it.
  */
 final class Assessment {
   /** How long frr-k8s may take to report a new peer or prefix. */
@@ -25,7 +33,13 @@ final class Assessment {
   private final FrrK8sProblems problems;
   private Map<String, Long> unreportedNanos = Map.of();
 
-  /** {@code failure} is the reason why the last write failed, or empty. */
+  /**
+   * The state of this speaker's writes.
+   *
+   * @param stored whether the API server has what is desired
+   * @param failure why the last write failed, or empty
+   * @param failures the number of failed writes since the start
+   */
   record Writes(boolean stored, String failure, long failures) {}
 
   Assessment(FrrConfigurationName target) {
@@ -33,11 +47,14 @@ final class Assessment {
     problems = new FrrK8sProblems(target);
   }
 
-  Delivery of(Desired desired, Translation wanted, Observed seen, Writes writes, long nowNanos) {
+  /** Records which peers and prefixes frr-k8s has yet to report, and returns the routes' state. */
+  Delivery update(
+      Desired desired, Translation wanted, Observed seen, Writes writes, long nowNanos) {
     List<Neighbor> peers = wanted.peers().stream().map(PeerCandidate::neighbor).toList();
     List<String> prefixes = wanted.prefixes();
     boolean writable = seen.current() && writes.failure.isEmpty();
-    String overdue = overdue(writable ? unreported(peers, prefixes, seen) : List.of(), nowNanos);
+    trackUnreported(writable ? unreported(peers, prefixes, seen) : List.of(), nowNanos);
+    String overdue = firstOverdue(nowNanos);
     // A node without a peer need not run frr-k8s.
     Problem obstacle =
         peers.isEmpty() && seen.stored() == null
@@ -59,15 +76,9 @@ final class Assessment {
       long sent =
           wanted.prefixesFor(List.of(peer)).stream().filter(it -> !missing.contains(it)).count();
       String address = peer.address().text();
-      sessions.put(
-          address,
-          new FrrState.SessionState(session.bgp(), 0, 0, up ? sent : 0, 0, "", Map.of(), Map.of()));
+      sessions.put(address, sessionState(session, up ? sent : 0));
       if (peer.bfd() != null) {
-        String state = session.bfd().toLowerCase(Locale.ROOT);
-        bfd.put(
-            address,
-            new FrrState.BfdState(
-                state, 0, "", 0, 0, 0, 0, peer.multihop(), /* echoesLost= */ false));
+        bfd.put(address, bfdState(session, peer));
       }
       // Skip stale reports, because the core takes a session as proof of connectivity.
       if (up && seen.current()) {
@@ -85,6 +96,32 @@ final class Assessment {
         Stream.concat(
                 Stream.ofNullable(obstacle), FrrK8sProblems.unsupported(desired.status().plan()))
             .toList());
+  }
+
+  /** Converts a session's state. frr-k8s reports no times and no counters. */
+  private static FrrState.SessionState sessionState(Observed.Session session, long prefixesSent) {
+    return new FrrState.SessionState(
+        session.bgp(),
+        /* uptimeMillis= */ 0,
+        /* holdSeconds= */ 0,
+        prefixesSent,
+        /* drops= */ 0,
+        /* lastError= */ "",
+        /* sent= */ Map.of(),
+        /* received= */ Map.of());
+  }
+
+  private static FrrState.BfdState bfdState(Observed.Session session, Neighbor peer) {
+    return new FrrState.BfdState(
+        session.bfd().toLowerCase(Locale.ROOT),
+        /* uptimeMillis= */ 0,
+        /* diagnostic= */ "",
+        /* upEvents= */ 0,
+        /* downEvents= */ 0,
+        /* packetsSent= */ 0,
+        /* packetsReceived= */ 0,
+        peer.multihop(),
+        /* echoesLost= */ false);
   }
 
   /* After a failed merge or reload, FRR keeps a prefix that the object has lost. */
@@ -107,12 +144,16 @@ final class Assessment {
         .toList();
   }
 
-  /** Returns the first item that has been unreported for too long, or an empty text. */
-  private String overdue(List<String> unreported, long nowNanos) {
+  /** Records since when each item has been unreported, and forgets all others. */
+  private void trackUnreported(List<String> unreported, long nowNanos) {
     Map<String, Long> next = new LinkedHashMap<>();
     unreported.forEach(item -> next.put(item, unreportedNanos.getOrDefault(item, nowNanos)));
     unreportedNanos = next;
-    return next.entrySet().stream()
+  }
+
+  /** Returns the first item that has been unreported for too long, or an empty text. */
+  private String firstOverdue(long nowNanos) {
+    return unreportedNanos.entrySet().stream()
         .filter(each -> nowNanos - each.getValue() >= REPORT_NANOS)
         .map(Map.Entry::getKey)
         .findFirst()

@@ -8,7 +8,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of the routes that frr-k8s is to send.
+ * What has become of the routes that frr-k8s is to send. {@link Assessment} makes it. The daemon
+ * shows it in the status, and tells the core which sessions work.
+ *
+ * <p>The speaker's wish alone would mislead: while the API server is down, a new route is not sent,
+ * and a drained node goes on sending its old ones.
  *
  * @param routerId null if FRR chooses it
  * @param missing the prefixes that a problem keeps from the routers
@@ -26,6 +30,12 @@ public record Delivery(
   /** Returns the state before the first answer of the API server. */
   public static Delivery unknown(FrrConfigurationName target) {
     return new Delivery(
-        target, FrrState.NONE.behind(), null, Set.of(), Set.of(), Set.of(), List.of());
+        target,
+        FrrState.NONE.behind(),
+        /* routerId= */ null,
+        /* missing= */ Set.of(),
+        /* held= */ Set.of(),
+        /* working= */ Set.of(),
+        /* problems= */ List.of());
   }
 }

@@ -7,7 +7,15 @@ import dev.starling.core.step.problems.ProblemCode;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The diagnoses of the backend frr-k8s. */
+/**
+ * Tells the operator why frr-k8s does not send this node's routes, and how to repair that.
+ *
+ * <p>A route passes the API server, frr-k8s's webhook, its Pod on this node, and FRR. Each can stop
+ * it, and the router shows only that the route is missing, or that a withdrawn one stays. This
+ * class names the first step that fails, because the later ones fail as a consequence. It
+ * recognises the cause of a failed request by its HTTP status and the server's words. {@code
+ * FrrK8sIT#theObjectFollowsTheSpeakerAndEachObstacleIsNamed} shows that against a real API server.
+ */
 final class FrrK8sProblems {
   private static final String FROZEN = " This node can neither announce nor withdraw a route.";
 

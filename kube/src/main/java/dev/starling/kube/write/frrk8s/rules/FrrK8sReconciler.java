@@ -3,7 +3,21 @@ package dev.starling.kube.write.frrk8s.rules;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when to write the node's FRRConfiguration. For one thread. */
+/**
+ * Decides when to write this node's {@code FRRConfiguration}, the object from which frr-k8s takes
+ * the node's BGP peers and routes. Each {@link #step} compares the desired object with the stored
+ * one, and returns a write if they differ. That announces and withdraws routes, repeats a failed
+ * write, and undoes another client's edit. For one thread.
+ *
+ * <p><b>A new speaker.</b> n1's speaker restarts, and cannot read a peer's password yet, so its
+ * plan is partial. Writing that plan would remove the peer, and end a working session. So the
+ * previous speaker's object stays for up to a minute ({@code
+ * FrrK8sTest#aNewSpeakerLeavesTheObjectAloneForAMinuteWhileASecretIsUnread}).
+ *
+ * <p><b>A refused drain.</b> n1 is drained while frr-k8s's webhook is down, so the write that
+ * removes its last routes fails, and n1 would go on attracting traffic. A deletion needs no
+ * webhook, so the object is deleted instead ({@code FrrK8sTest#aRefusedDrainDeletesTheObject}).
+ */
 public final class FrrK8sReconciler {
   /** How long the previous speaker's object is preferred to a partial plan. */
   static final long PARTIAL_NANOS = 60_000_000_000L;
@@ -23,7 +37,9 @@ public final class FrrK8sReconciler {
   private long failures;
   private long pauseNanos;
   private long answeredNanos;
-  private @Nullable Long firstReadNanos;
+
+  /** When this speaker first saw that the stored object is not the desired one. */
+  private @Nullable Long firstDifferenceNanos;
 
   /**
    * The outcome of a step.
@@ -43,7 +59,7 @@ public final class FrrK8sReconciler {
   public Step step(Desired desired, Observed seen, long nowNanos) {
     var translation =
         new Translation(
-            target, desired.status().plan().peering(), retention.routes(desired, seen, nowNanos));
+            target, desired.status().plan().peering(), retention.update(desired, seen, nowNanos));
     Observed.Node node = seen.node();
     FrrK8sWrite wanted =
         node == null
@@ -59,8 +75,8 @@ public final class FrrK8sReconciler {
     if (!stored
         && seen.current()
         && desired.phase() != Desired.Phase.STOPPING
-        && firstReadNanos == null) {
-      firstReadNanos = nowNanos;
+        && firstDifferenceNanos == null) {
+      firstDifferenceNanos = nowNanos;
     }
     FrrK8sWrite write = null;
     if (!stored && mayWrite(desired, seen, nowNanos)) {
@@ -75,7 +91,7 @@ public final class FrrK8sReconciler {
       }
     }
     var writes = new Assessment.Writes(stored, failure, failures);
-    Delivery delivery = assessment.of(desired, translation, seen, writes, nowNanos);
+    Delivery delivery = assessment.update(desired, translation, seen, writes, nowNanos);
     return new Step(
         write, delivery, stored, !delivery.frr().converged() || retention.isOverlapping());
   }
@@ -94,7 +110,7 @@ public final class FrrK8sReconciler {
     if (!seen.current()) {
       return false;
     }
-    long since = Objects.requireNonNullElse(firstReadNanos, nowNanos);
+    long since = Objects.requireNonNullElse(firstDifferenceNanos, nowNanos);
 
     boolean inherited = seen.stored() != null && written == null;
     return !inherited || !desired.status().plan().partial() || nowNanos - since >= PARTIAL_NANOS;

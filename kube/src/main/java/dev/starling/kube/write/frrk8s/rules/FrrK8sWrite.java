@@ -1,6 +1,10 @@
 package dev.starling.kube.write.frrk8s.rules;
 
-/** A change of the node's FRRConfiguration. */
+/**
+ * A change of this node's {@code FRRConfiguration}, and thus of the routes that frr-k8s sends.
+ * {@link FrrK8sReconciler} returns it, and {@code FrrK8sClient} sends it. The reconciler also
+ * compares it with the last one that succeeded, to see whether a write is needed.
+ */
 public sealed interface FrrK8sWrite {
   /**
    * Creates or replaces it.
@@ -15,5 +19,6 @@ public sealed interface FrrK8sWrite {
     }
   }
 
+  /** Deletes it, which ends all routes of this speaker. */
   record Delete() implements FrrK8sWrite {}
 }

@@ -8,7 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the API server last had for one node. An object that does not exist is null.
+ * What the API server last had of frr-k8s's objects for this node. {@code FrrK8sClient} fills it
+ * from its watches. It is all that {@link FrrK8sReconciler} knows of the stored routes, the loaded
+ * routes and the sessions, because the speaker cannot ask FRR itself. An object that does not exist
+ * is null.
  *
  * @param current whether the Node and the FRRConfiguration are being watched
  * @param error why a watch fails, beginning with the HTTP status of a refusal; empty if none does
@@ -41,7 +44,13 @@ public record Observed(
 
   /** Returns the state of a speaker that cannot ask the API server. */
   public static Observed failed(String error) {
-    return new Observed(null, null, null, List.of(), /* current= */ false, error);
+    return new Observed(
+        /* node= */ null,
+        /* stored= */ null,
+        /* state= */ null,
+        /* sessions= */ List.of(),
+        /* current= */ false,
+        error);
   }
 
   Set<String> storedPrefixes() {

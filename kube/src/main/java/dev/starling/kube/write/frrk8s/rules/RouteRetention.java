@@ -13,7 +13,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Keeps a stored route while a new speaker starts, and until the IP's next owner has announced. */
+/**
+ * Keeps a route in the {@code FRRConfiguration} for a while after the core has withheld it, where
+ * withdrawing it at once would cut clients off.
+ *
+ * <p><b>A restart.</b> n1's speaker restarts, and frr-k8s goes on sending its routes. The new
+ * speaker withholds each route until it has joined the group. If it wrote that, every upgrade would
+ * withdraw the routes and announce them again. So a route that is already stored stays while the
+ * speaker starts, but none is added ({@code
+ * FrrK8sTest#aNewSpeakerKeepsAStoredRouteThroughItsDelayButAddsNone}).
+ *
+ * <p><b>A handover.</b> An <i>owner-only</i> IP, which only its owner announces, moves from n1 to
+ * n2. frr-k8s on n1 may apply the withdrawal 3 s before frr-k8s on n2 applies the new route, and
+ * the router would have none in between. So n1 keeps its route for 5 s, unless the IP must never
+ * have two announcers, or endpoints to serve it are lacking. A speaker that ends drops its
+ * owner-only routes, because nobody would withdraw them later ({@code
+ * FrrK8sTest#anOwnersRouteOverlapsWithTheNextOwnersButEndsWithARestart}).
+ */
 final class RouteRetention {
   /** frr-k8s collects changes for 3 s, so the next owner's route may come that much later. */
   static final long OVERLAP_NANOS = 5_000_000_000L;
@@ -23,8 +39,8 @@ final class RouteRetention {
 
   private Map<ServiceIp, Long> releasedNanos = Map.of();
 
-  /** Returns the prefixes that the FRRConfiguration should have. */
-  SortedMap<Subnet, Set<Export>> routes(Desired desired, Observed seen, long nowNanos) {
+  /** Starts and ends the overlaps, and returns the prefixes that the object should have. */
+  SortedMap<Subnet, Set<Export>> update(Desired desired, Observed seen, long nowNanos) {
     Map<ServiceIp, RoutedService> stillOwned = new HashMap<>();
     Map<ServiceIp, Long> released = new HashMap<>();
     List<BgpStatus.Route> kept = new ArrayList<>();

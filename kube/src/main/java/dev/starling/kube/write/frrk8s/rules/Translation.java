@@ -22,11 +22,17 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates peers and routes into an FRRConfiguration.
+ * Translates this node's BGP peers and routes into an {@code FRRConfiguration}, the only form in
+ * which frr-k8s takes them.
  *
- * <p>frr-k8s refuses two definitions of a session that differ, and FRR resets a session whose
- * definition changes. A BGPPeer therefore gets the same fields as MetalLB gives it, and what it
- * leaves out stays out.
+ * <p>While Starling replaces MetalLB, both define the session with the same router. frr-k8s refuses
+ * two definitions of a session that differ, and FRR resets a session whose definition changes. A
+ * {@code BGPPeer} therefore gets the same fields as MetalLB gives it, and what it leaves out stays
+ * out, even where the value is a default. Otherwise the swap would block all changes of the node's
+ * routes, or drop them.
+ *
+ * <p>{@code FrrK8sTest#whatAPeerLeavesOutStaysOut} shows the fields, and {@code FrrK8sSwapIT} the
+ * swap.
  */
 final class Translation {
   /** The limit in frr-k8s's CRD. */
