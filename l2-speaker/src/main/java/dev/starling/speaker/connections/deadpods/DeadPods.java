@@ -9,8 +9,8 @@ import dev.starling.kube.deadnode.avoid.AvoidanceProblems;
 import dev.starling.kube.deadnode.avoid.HostProbe;
 import dev.starling.kube.deadnode.avoid.NodeZone;
 import dev.starling.kube.deadnode.avoid.PodProbe;
-import dev.starling.kube.deadnode.hosts.HostAddresses;
 import dev.starling.kube.deadnode.hosts.HostProbeResult;
+import dev.starling.kube.deadnode.hosts.NodeAddresses;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.watch.readers.CountedSlice;
@@ -160,10 +160,10 @@ public final class DeadPods implements Membership.Listener {
       Snapshot snapshot, Supplier<List<CountedSlice>> allSlices, BooleanSupplier watching) {
     hasApi = watching;
     self = NodeZone.of(node, snapshot);
-    speakers = HostAddresses.nodesOf(snapshot).keySet();
+    speakers = NodeAddresses.nodesOf(snapshot).keySet();
     slices = allSlices;
     services = snapshot.services().values();
-    Map<String, List<ServiceIp>> next = HostAddresses.hostsOf(snapshot);
+    Map<String, List<ServiceIp>> next = NodeAddresses.hostsOf(snapshot);
     next.remove(node);
     if (!next.equals(expected)) {
       expected = next;

@@ -1,7 +1,7 @@
 package dev.starling.kube.deadnode.marks.rules;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.deadnode.hosts.HostAddresses;
+import dev.starling.kube.deadnode.hosts.NodeAddresses;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.ServiceVerdict;
@@ -63,7 +63,7 @@ public record Scope(
 
   /** Covers the Services that opt in. The snapshot must have kept {@link #ANNOTATION}. */
   public static Scope of(Snapshot snapshot) {
-    return new Scope(HostAddresses.nodesOf(snapshot), names(snapshot, Scope::optsIn), Set.of());
+    return new Scope(NodeAddresses.nodesOf(snapshot), names(snapshot, Scope::optsIn), Set.of());
   }
 
   /**
@@ -73,7 +73,7 @@ public record Scope(
   public static Scope ofAll(Snapshot snapshot, Map<ObjectName, ServiceVerdict> verdicts) {
     Predicate<KubeService> annotated = service -> service.annotations().containsKey(ANNOTATION);
     return new Scope(
-        HostAddresses.nodesOf(snapshot),
+        NodeAddresses.nodesOf(snapshot),
         names(snapshot, it -> annotated.test(it) ? optsIn(it) : serves(verdicts.get(it.name()))),
         names(snapshot, it -> annotated.test(it) && !optsIn(it)));
   }

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Finds the addresses at which the hosts of a cluster are probed. */
-public final class HostAddresses {
+public final class NodeAddresses {
   private static final int ADDRESSES_MAX = 2;
 
-  private HostAddresses() {}
+  private NodeAddresses() {}
 
   /** Returns the addresses of each node that has a speaker's Pod. */
   public static SortedMap<String, List<ServiceIp>> nodesOf(Snapshot snapshot) {
