@@ -88,7 +88,7 @@ public final class Connections implements RoutinePart, FieldSource {
   private final HostWatch hosts;
   private final ResetRequests resets;
   private final MemoryRequests memory;
-  private final ConnectionSummary summary;
+  private final ConnectionStatusWriter summary;
   private final PathTests paths;
   private final RouteGate routeGate = new RouteGate();
   private final ReportField field = new ReportField();
@@ -135,7 +135,7 @@ public final class Connections implements RoutinePart, FieldSource {
     var wakers = new WakerChoice(ring.node(), members, table, peers);
     resets = new ResetRequests(step, ring, own, wakers);
     memory = new MemoryRequests(ring.node(), peers, ring.drains());
-    summary = new ConnectionSummary(ring, own, wakers);
+    summary = new ConnectionStatusWriter(ring, own, wakers);
     paths = new PathTests(ring.node(), members);
   }
 

@@ -131,7 +131,6 @@ final class Parts {
     continuity =
         new Continuity(step, local, nodes, links, quorums, placement, ownership, stalls, carryOver);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
-
     stale = new StalePlans(node, members, local.exchange(), ownership);
 
     probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * node's own drains are updated at once, because {@code onRelease} waits for them. The rest can
  * wait until the announcements are out.
  */
-final class ConnectionSummary {
+final class ConnectionStatusWriter {
   private final RingState ring;
   private final OwnHoldings own;
   private final WakerChoice wakers;
@@ -33,7 +33,7 @@ final class ConnectionSummary {
   private ConnectionStatus status = ConnectionStatus.NONE;
   private List<Problem> problems = List.of();
 
-  ConnectionSummary(RingState ring, OwnHoldings own, WakerChoice wakers) {
+  ConnectionStatusWriter(RingState ring, OwnHoldings own, WakerChoice wakers) {
     this.ring = ring;
     this.own = own;
     this.wakers = wakers;
