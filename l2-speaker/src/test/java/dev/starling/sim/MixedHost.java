@@ -4,7 +4,6 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.Owners;
-import dev.starling.core.announce.serviceroute.RouteWish;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.health.CheckResult;
@@ -100,10 +99,7 @@ final class MixedHost {
   private final Deque<Long> broadcastNanos = new ArrayDeque<>();
 
   /** The kernel route of the database; it outlives its speaker until it expires. */
-  private long routeUntilNanos;
-
-  /** Whether the running speaker has wanted the route, and so removes it. */
-  boolean keepsRoute;
+  final MixedRoute route;
 
   private final Cluster cluster;
   private final MixedSettings settings;
@@ -131,7 +127,7 @@ final class MixedHost {
     this.settings = settings;
     this.random = random;
     name = SimNode.nameOf(index);
-    routeUntilNanos = cluster.nowNanos();
+    route = new MixedRoute(cluster, name);
     ips = cluster.ips.subList(0, 2);
     file = settings.file(this, cluster.network);
     edges = new MixedPrimaryEdges(index, cluster, hosts);
@@ -209,7 +205,7 @@ final class MixedHost {
     started.clear();
     sharedCheckFails = sharedServerIsDown;
     restarting = false;
-    keepsRoute = false;
+    route.kept = false;
     ownerCheck = newOwnerCheck();
     election = ElectionState.NONE;
     commands = newScheduler();
@@ -247,7 +243,7 @@ final class MixedHost {
     cluster.faults.cut(index);
     cluster.kill(index);
     cluster.addresses.clear(index);
-    routeUntilNanos = cluster.nowNanos();
+    route.expire();
     promoted = false;
     writable = false;
     states.cutPower();
@@ -433,7 +429,7 @@ final class MixedHost {
         // The loop has stopped, so the process cannot merge back in its last moments.
         cluster.pause(index, 100);
       } else if (effect instanceof Effect.SetAddresses request) {
-        applyRoute(request);
+        route.apply(request);
       } else if (effect instanceof Effect.ServePrimaries(var request)) {
         edges.serve(node, request);
       } else if (effect instanceof Effect.Tell(Note.RoleChanged it)) {
@@ -460,21 +456,6 @@ final class MixedHost {
         && cluster.nowNanos() - broadcastNanos.removeFirst() < 1_000 * MS) {
       throw new AssertionError(name + " sends over " + BROADCASTS_MAX + " descriptions a second");
     }
-  }
-
-  private void applyRoute(Effect.SetAddresses request) {
-    if (!RouteWish.of(request).wanted().isEmpty()) {
-      keepsRoute = true;
-      routeUntilNanos = cluster.nowNanos() + request.lifetimeSeconds() * 1_000L * MS;
-    } else if (keepsRoute && RouteWish.of(request).fading().isEmpty()) {
-      cluster.say(name + " removes the route");
-      keepsRoute = false;
-      routeUntilNanos = cluster.nowNanos();
-    }
-  }
-
-  boolean hasRoute() {
-    return routeUntilNanos - cluster.nowNanos() > 0;
   }
 
   private void tick(SimNode node) {
@@ -529,7 +510,7 @@ final class MixedHost {
     hasRunCommand = true;
     started.add(start);
     promotions += promoted ? 1 : 0;
-    if (promoted && !hasRoute()) {
+    if (promoted && !route.exists()) {
       throw new AssertionError(name + " runs onClaim without the route");
     }
     cluster.say(

@@ -199,15 +199,15 @@ final class MixedInvariants {
 
   /** The primary has its route through restarts and stalls, and a standby has none. */
   private void checkRoutes(List<MixedHost> serving) {
-    if (primary != null && !primary.hasRoute()) {
+    if (primary != null && !primary.route.exists()) {
       findings.add(Harm.MILD, "no route", "the primary " + primary + " lacks its route");
     }
     List<MixedHost> routing =
         where(
-            host -> host.keepsRoute && host.isAwake() && host.isConnected() && !host.isDraining());
+            host -> host.route.kept && host.isAwake() && host.isConnected() && !host.isDraining());
     tolerate(
         "a draining host lacks the route",
-        hosts.stream().anyMatch(host -> host.isAwake() && host.hasDrain() && !host.hasRoute()),
+        hosts.stream().anyMatch(host -> host.isAwake() && host.hasDrain() && !host.route.exists()),
         MOVE_MILLIS);
     // An IP that moves and returns leaves two routes in turn, each with its own time.
     for (MixedHost host : hosts) {
@@ -338,7 +338,7 @@ final class MixedInvariants {
         .as("hosts with the address")
         .containsAll(serving)
         .allMatch(host -> host.retiring || serving.contains(host));
-    assertThat(where(it -> it.isAwake() && it.keepsRoute && it.hasRoute() && !it.isDraining()))
+    assertThat(where(it -> it.isAwake() && it.route.kept && it.route.exists() && !it.isDraining()))
         .as("hosts with the route")
         .isEqualTo(serving);
   }

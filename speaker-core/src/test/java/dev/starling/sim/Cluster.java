@@ -322,19 +322,7 @@ final class Cluster {
         case Effect.ProbePeer request -> probes.probeAbsent(node, request);
         case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);
-        case Effect.Announce announce -> {
-          SortedSet<ServiceIp> answered =
-              node.publishedByLink().getOrDefault(announce.link(), new TreeSet<>());
-          if (!announce.items().stream().allMatch(item -> answered.contains(item.key()))
-              && sabotage == Sabotage.NONE) {
-            throw new AssertionError(node.name + " announces what it does not answer for");
-          }
-          List<ServiceIp> announced = announce.items().stream().map(item -> item.key()).toList();
-          links.requireConfigured(node, announced);
-          addresses.requirePresent(node, announced);
-          segment.announce(node, announced);
-          timeline.in(MS / 10, () -> whenAwake(node, () -> step(node, new Event.Announced())));
-        }
+        case Effect.Announce announce -> announce(node, announce);
         case Effect.Broadcast(PeerMessage message) -> {
           for (MemberId member : Objects.requireNonNull(node.view).members()) {
             deliver(node, member, message);
@@ -362,6 +350,20 @@ final class Cluster {
       }
     }
     afterStep.accept(node, effects);
+  }
+
+  private void announce(SimNode node, Effect.Announce announce) {
+    SortedSet<ServiceIp> answered =
+        node.publishedByLink().getOrDefault(announce.link(), new TreeSet<>());
+    if (!announce.items().stream().allMatch(item -> answered.contains(item.key()))
+        && sabotage == Sabotage.NONE) {
+      throw new AssertionError(node.name + " announces what it does not answer for");
+    }
+    List<ServiceIp> announced = announce.items().stream().map(item -> item.key()).toList();
+    links.requireConfigured(node, announced);
+    addresses.requirePresent(node, announced);
+    segment.announce(node, announced);
+    timeline.in(MS / 10, () -> whenAwake(node, () -> step(node, new Event.Announced())));
   }
 
   /** Ends {@link #keepingViews}: those nodes act on the suspicions that they have collected. */

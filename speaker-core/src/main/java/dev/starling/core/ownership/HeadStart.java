@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * briefly for n1. A member that settles again after a merge gets such a wait too.
  *
  * <p>An owner whose host is silent while this speaker is connected gets no head start, so a power
- * cut costs no time. LastOwnerSimTest and the scripts {@code switch-pause} and {@code
- * standby-returns-in-a-stall} show the waits.
+ * cut costs no time. LastOwnerSimTest and the scripts {@code late-view-of-a-deaf-standby} and
+ * {@code standby-returns-in-a-stall} show the waits.
  */
 public final class HeadStart {
   private static final List<Byte> CUT_OFF = List.of((byte) 1);

@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It also records what the segment shows. Suppose that n1 wakes from a long stall, and still
  * takes itself for the owner. n2's announcement is its first news that the IP has moved. n1
- * remembers the IP as <i>taken over</i>, and gives up its right to resume it. Otherwise it would
- * take the IP back from n2; see the script {@code stalled-primary-returns}.
+ * remembers the IP as <i>taken over</i>, and gives up its right to resume it. Its application is
+ * then demoted at once, instead of running beside that of n2; see {@code
+ * MixedSimTest#aPartitionedPrimaryIsDemotedSoonAfterItsSuccessorHasAnnounced}.
  */
 public final class OwnershipReconciler implements ElectionPart {
   /**

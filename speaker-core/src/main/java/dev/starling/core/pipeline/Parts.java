@@ -62,7 +62,6 @@ final class Parts {
   final Placement placement;
   final L2Advertiser l2;
   final BgpAdvertiser bgp;
-
   final RestartGrace restarts;
   final StallGrace stalls;
   final Primaries primaries;
@@ -71,7 +70,6 @@ final class Parts {
   final Continuity continuity;
   final ServiceLists serviceLists;
   final Candidacy candidacy;
-
   final StalePlans stale;
   final ServiceProbes probes;
   final Connections connections;
@@ -111,7 +109,6 @@ final class Parts {
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers, peers);
-
     stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes);
     var proxies =
         new ProxyAdvertiser(
@@ -132,7 +129,6 @@ final class Parts {
         new Continuity(step, local, nodes, links, quorums, placement, ownership, stalls, carryOver);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
     stale = new StalePlans(node, members, local.exchange(), ownership);
-
     probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
     damping =
         new FailbackDamping(step, local, table, placement, restarts::isRestarting, this::shares);
@@ -140,11 +136,9 @@ final class Parts {
     connections.divideFlowsWith(newBalancing());
     addresses =
         new HostAddresses(step, placement.health(), links::hasLostCard, List.of(new OwnerRoutes()));
-
     describer =
         new Describer(step, local, links, placement, this::allotters, ownership, this::fields);
     candidacy = newCandidacy();
-
     handover = new Handover(local, restarts, table, this::keepers, primaries);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
     all = inOrder(rules, proxies, hidden);

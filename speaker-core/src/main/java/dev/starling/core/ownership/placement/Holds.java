@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A hold lasts through a lost lease, a lost quorum, settling and a merge, or any short outage
  * would return the IP too. It ends only when another node has served the IP. After a partition both
  * n1 and n2 may hold one IP. They then compare their {@link Seniority}, and the junior gives its
- * hold up. PlacementSimTest and the script {@code holder-restarts} show holds.
+ * hold up. PlacementSimTest and the script {@code switch-pause} show holds.
  */
 final class Holds {
   /** How long a hold outlasts a move to a node that declares none. */
