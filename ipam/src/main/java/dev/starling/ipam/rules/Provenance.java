@@ -34,7 +34,7 @@ record Provenance(boolean inherited, boolean requestChanged, List<ServiceIp> cle
       // too.
       boolean byAnother = inherited || !service.recordedPool().isEmpty();
       return byAnother && service.ips().isEmpty() && Origin.CILIUM.markOn(service) != null
-          ? new Provenance(false, false, before.ips())
+          ? new Provenance(/* inherited= */ false, /* requestChanged= */ false, before.ips())
           : of(service);
     }
     return inherited

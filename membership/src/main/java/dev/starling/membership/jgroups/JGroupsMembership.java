@@ -158,7 +158,7 @@ public final class JGroupsMembership implements Membership {
       while (!isClosed() && !attemptToJoin()) {
         Thread.sleep(Duration.ofMillis(RETRY_MILLIS));
         // JGroups caches the interfaces, and would never see one that had no carrier at first.
-        Util.resetCachedAddresses(true, true);
+        Util.resetCachedAddresses(/* reset_interfaces= */ true, /* reset_addresses= */ true);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -107,7 +107,7 @@ public final class ViewRehearsal {
     coordinator
         .stack
         .detector()
-        .step(_ -> List.of(new DetectorEffect.Suspect(absent, 0, true, true)));
+        .step(_ -> List.of(new DetectorEffect.Suspect(absent, /* lastHeardNanos= */ 0, /* silent= */ true, /* first= */ true)));
     while (coordinator.view <= views || other.view <= views || !inbox.isEmpty()) {
       Runnable next = inbox.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
       if (next == null) {

@@ -8,6 +8,6 @@ package dev.starling.kube.plan.bgp;
  */
 final class PendingSecretException extends RuntimeException {
   PendingSecretException() {
-    super(null, null, false, false);
+    super(/* message= */ null, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
   }
 }

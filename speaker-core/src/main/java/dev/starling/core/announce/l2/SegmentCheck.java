@@ -72,16 +72,7 @@ public final class SegmentCheck implements ForeignOwnerProbe {
 
   private boolean newGroup;
   private Input input =
-      new Input(
-          Collections.emptySortedMap(),
-          false,
-          false,
-          Set.of(),
-          false,
-          false,
-          0,
-          List.of(),
-          Set.of());
+      new Input(Collections.emptySortedMap(), /* mustProbe= */ false, /* mayProbe= */ false, Set.of(), /* keepsOwnIps= */ false, /* yields= */ false, /* probeChanges= */ 0, List.of(), Set.of());
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
   private boolean missingNodesAreQuorum;

@@ -25,5 +25,5 @@ public record ServingState(
     boolean cutOff,
     boolean merging,
     Set<ServiceIp> provisional) {
-  static final ServingState STARTING = new ServingState(true, false, false, false, false, Set.of());
+  static final ServingState STARTING = new ServingState(/* leased= */ true, /* settled= */ false, /* quorum= */ false, /* cutOff= */ false, /* merging= */ false, Set.of());
 }
