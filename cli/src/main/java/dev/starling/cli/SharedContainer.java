@@ -63,14 +63,17 @@ public final class SharedContainer {
     private final Thread reader;
     private volatile long progressNanos = System.nanoTime();
 
-    /** Calls {@code abort} if {@link #isOpen} is not called for {@code patience}. */
+    /** Calls {@code abort} if {@link #noteProgress} is not called for {@code patience}. */
     Session(InputStream input, Duration patience, Runnable abort) {
       reader = Thread.ofPlatform().daemon().name("input").start(() -> discard(input));
       Thread.ofPlatform().daemon().name("output").start(() -> guard(patience, abort));
     }
 
-    boolean isOpen() {
+    void noteProgress() {
       progressNanos = System.nanoTime();
+    }
+
+    boolean isOpen() {
       return reader.isAlive();
     }
 

@@ -218,6 +218,9 @@ final class StatusCommand implements Command {
         said = text;
         long tookMillis = (System.nanoTime() - began) / 1_000_000;
         Thread.sleep(Duration.ofMillis(Math.clamp(4 * tookMillis, 1_000L, 10_000L)));
+        if (session != null) {
+          session.noteProgress();
+        }
         if (session != null && !session.isOpen()) {
           throw new Failure(
               "in a container, --watch ends with its input; use 'kubectl exec -it', or"

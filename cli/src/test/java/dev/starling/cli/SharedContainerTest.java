@@ -47,6 +47,7 @@ class SharedContainerTest {
     var session =
         new SharedContainer.Session(
             new PipedInputStream(keyboard), Duration.ofMillis(200), () -> aborted.set(true));
+    session.noteProgress();
     assertThat(session.isOpen()).isTrue();
 
     await().untilTrue(aborted);

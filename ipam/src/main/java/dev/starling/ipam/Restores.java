@@ -178,6 +178,9 @@ final class Restores {
     boolean waits =
         service.ips().isEmpty() && !service.requestsIps() && (unlisted || lacksClaim(service));
     if (waits) {
+      if (!unlisted) {
+        reportWaitOnce(service);
+      }
       waiting.add(service.key());
     }
     return waits;
@@ -194,12 +197,14 @@ final class Restores {
     boolean recorded = !service.recordedIps().isEmpty();
     // Without a list or a record of its own, the Service would certainly lose its IP.
     Duration limit = listed || recorded ? WAIT : RETENTION;
-    if (claimed.containsAll(service.spec().families())
-        || (listed && recorded)
-        || clock.getAsLong() - arrival.nanos >= limit.toNanos()) {
-      return false;
-    }
-    if (listed && !arrival.told) {
+    return !claimed.containsAll(service.spec().families())
+        && !(listed && recorded)
+        && clock.getAsLong() - arrival.nanos < limit.toNanos();
+  }
+
+  private void reportWaitOnce(Service service) {
+    Arrival arrival = arrivals.get(service.key());
+    if (arrival != null && newestList > arrival.listsBefore && !arrival.told) {
       arrivals.put(service.key(), new Arrival(arrival.nanos, arrival.listsBefore, true));
       String text =
           "The Service has an allocator's annotation but no IP, as after a restore."
@@ -208,7 +213,6 @@ final class Restores {
               + " s for the Lease that names its IP";
       reports.post(EventNotice.about(service, false, "AwaitingClaim", text));
     }
-    return true;
   }
 
   /** Returns the number of a list of the claims that begins now. */

@@ -113,10 +113,12 @@ final class ServiceHistory {
     return removals < REMOVALS_MAX || until - nowNanos <= 0 ? null : until;
   }
 
-  /** Returns true for the first call only. */
-  boolean isFirstStrip() {
-    boolean first = !stripped;
+  /** Whether a controller is known to remove or change the annotations of this Service. */
+  boolean wasStripped() {
+    return stripped;
+  }
+
+  void noteStripped() {
     stripped = true;
-    return first;
   }
 }

@@ -250,7 +250,8 @@ final class ServiceReconciler {
 
   /* The IPs need no annotation, so the Service is as good as one that needs no write. */
   private void leaveAnnotations(Service service, ServiceHistory history) {
-    if (history.isFirstStrip()) {
+    if (!history.wasStripped()) {
+      history.noteStripped();
       String text =
           "A controller keeps removing or changing Starling's annotations. The Service keeps"
               + " its IPs, and Starling tries again every "

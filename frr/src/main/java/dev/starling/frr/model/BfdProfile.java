@@ -16,7 +16,15 @@ public record BfdProfile(
     boolean passive,
     @Nullable Integer minimumTtl) {
   /** The defaults of FRR and MetalLB. */
-  public static final BfdProfile DEFAULT = new BfdProfile(/* receiveMillis= */ 300, /* transmitMillis= */ 300, /* multiplier= */ 3, /* echo= */ false, /* echoMillis= */ 50, /* passive= */ false, /* minimumTtl= */ null);
+  public static final BfdProfile DEFAULT =
+      new BfdProfile(
+          /* receiveMillis= */ 300,
+          /* transmitMillis= */ 300,
+          /* multiplier= */ 3,
+          /* echo= */ false,
+          /* echoMillis= */ 50,
+          /* passive= */ false,
+          /* minimumTtl= */ null);
 
   private static final int MILLIS_MIN = 10;
   private static final int MILLIS_MAX = 60_000;

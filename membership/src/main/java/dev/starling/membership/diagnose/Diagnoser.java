@@ -139,11 +139,15 @@ public final class Diagnoser {
   }
 
   /**
-   * Returns whether to leave this round out, because most recent rounds of a large cluster began
-   * late. Unread datagrams would then look like a firewall, and inquiries would add to the load.
-   * Call it before each round.
+   * Whether to leave this round out, because most recent rounds of a large cluster began late.
+   * Unread datagrams would then look like a firewall, and inquiries would add to the load.
    */
-  public boolean isStarved(int peers, long nowNanos) {
+  public boolean isStarved() {
+    return starved;
+  }
+
+  /** Notes how late this round begins. While {@link #isStarved}, it also drops the evidence. */
+  public void beginRound(int peers, long nowNanos) {
     // Rounds are rare while there is no work.
     boolean late = (starved || !isIdle()) && nowNanos - roundNanos > LATE_ROUND_NANOS;
     roundNanos = nowNanos;
@@ -154,7 +158,6 @@ public final class Diagnoser {
       troubledSinceNanos = Map.of();
       evidence.restart(nowNanos);
     }
-    return starved;
   }
 
   private long windowNanos(int peers) {

@@ -403,7 +403,16 @@ final class DetectorProtocol extends Protocol {
    * acknowledges that, and it renews no lease.
    */
   void ping(MemberId member) {
-    send(member, SignalHeader.of(new Signal.Probe(/* number= */ 0, /* lastAck= */ 0, /* accusing= */ false, /* answered= */ 0, /* patient= */ false, /* strained= */ false)));
+    send(
+        member,
+        SignalHeader.of(
+            new Signal.Probe(
+                /* number= */ 0,
+                /* lastAck= */ 0,
+                /* accusing= */ false,
+                /* answered= */ 0,
+                /* patient= */ false,
+                /* strained= */ false)));
   }
 
   private void sendToOthers(SignalHeader header) {

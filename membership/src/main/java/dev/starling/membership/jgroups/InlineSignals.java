@@ -50,7 +50,11 @@ final class InlineSignals extends MaxOneThreadPerSender {
   }
 
   private void deliver(Message message) {
-    tp.passMessageUp(message, /* perform_cluster_name_matching= */ true, message.getDest() == null, /* discard_own_mcast= */ true);
+    tp.passMessageUp(
+        message,
+        /* perform_cluster_name_matching= */ true,
+        message.getDest() == null,
+        /* discard_own_mcast= */ true);
   }
 
   private static boolean mayAwaitPeers(Message message) {

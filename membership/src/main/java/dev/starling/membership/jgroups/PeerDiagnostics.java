@@ -47,7 +47,8 @@ final class PeerDiagnostics implements AutoCloseable {
       return false;
     }
     socket.receive();
-    if (diagnoser.isStarved(hosts.list().size(), System.nanoTime())) {
+    diagnoser.beginRound(hosts.list().size(), System.nanoTime());
+    if (diagnoser.isStarved()) {
       problems = List.of();
       return true;
     }

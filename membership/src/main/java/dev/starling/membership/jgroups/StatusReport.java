@@ -83,7 +83,18 @@ final class StatusReport {
     for (Map.Entry<MemberId, Optional<PhysicalAddress>> other : others.entrySet()) {
       if (hosts.of(other.getKey().node()).isEmpty()) {
         String name = other.getKey().toString();
-        other.getValue().ifPresent(address -> peers.put(name, peer(name, /* expected= */ false, /* expectedMillis= */ 0, /* member= */ true, address)));
+        other
+            .getValue()
+            .ifPresent(
+                address ->
+                    peers.put(
+                        name,
+                        peer(
+                            name,
+                            /* expected= */ false,
+                            /* expectedMillis= */ 0,
+                            /* member= */ true,
+                            address)));
       }
     }
     return List.copyOf(peers.values());

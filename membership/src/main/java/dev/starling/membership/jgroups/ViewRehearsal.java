@@ -107,7 +107,11 @@ public final class ViewRehearsal {
     coordinator
         .stack
         .detector()
-        .step(_ -> List.of(new DetectorEffect.Suspect(absent, /* lastHeardNanos= */ 0, /* silent= */ true, /* first= */ true)));
+        .step(
+            _ ->
+                List.of(
+                    new DetectorEffect.Suspect(
+                        absent, /* lastHeardNanos= */ 0, /* silent= */ true, /* first= */ true)));
     while (coordinator.view <= views || other.view <= views || !inbox.isEmpty()) {
       Runnable next = inbox.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
       if (next == null) {

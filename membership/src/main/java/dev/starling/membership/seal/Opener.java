@@ -146,7 +146,7 @@ public final class Opener {
     if (Math.abs((long) differenceSeconds) > CLOCK_TOLERANCE_SECONDS) {
       return Optional.of(DropReason.STALE);
     }
-    return sessions.mayDeriveKey(nowNanos)
+    return sessions.tryTakeDerivation(nowNanos)
         ? Optional.empty()
         : Optional.of(DropReason.TOO_MANY_SESSIONS);
   }

@@ -92,11 +92,11 @@ final class Sessions {
   }
 
   /**
-   * Whether a key may be derived for a frame of an unknown session. A flood of forged frames must
-   * not cost more than a hundredth of a core. The budget refills one by one, so that a burst cannot
-   * lock out a real speaker for a whole second.
+   * Takes one key derivation from the budget for frames of unknown sessions, and returns false if
+   * none is left. A flood of forged frames must not cost more than a hundredth of a core. The
+   * budget refills one by one, so that a burst cannot lock out a real speaker for a whole second.
    */
-  synchronized boolean mayDeriveKey(long nowNanos) {
+  synchronized boolean tryTakeDerivation(long nowNanos) {
     if (tries == TRIES_MAX) {
       triesSinceNanos = nowNanos;
     }

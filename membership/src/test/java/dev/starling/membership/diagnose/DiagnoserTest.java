@@ -115,7 +115,8 @@ final class DiagnoserTest {
     int starved = 0;
     for (int i = 0; i < count; i++) {
       now += gapMillis * 1_000_000;
-      starved += diagnoser.isStarved(peers, now) ? 1 : 0;
+      diagnoser.beginRound(peers, now);
+      starved += diagnoser.isStarved() ? 1 : 0;
     }
     return starved;
   }

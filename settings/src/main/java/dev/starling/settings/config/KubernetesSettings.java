@@ -29,27 +29,27 @@ final class KubernetesSettings {
   static final Setting NAMESPACE =
       ROWS.row("namespace", Kind.TEXT, 1, 63)
           .otherwise("`STARLING_NAMESPACE`, then the service account's")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Namespace of the speakers' Pods and the key's Secret.");
   static final Setting KUBECONFIG =
       ROWS.row("kubeconfig", Kind.TEXT, 1, 4_096)
           .otherwise("as a Pod does")
-          .needsRestart()
+          .onlyAtStart()
           .doc("A kubeconfig file, instead of the service account.");
   static final Setting METALLB_NAMESPACE =
       ROWS.row("metallbNamespace", Kind.TEXT, 1, 63)
           .otherwise("`namespace`")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Namespace of MetalLB's pools and advertisements.");
   static final Setting POD_SELECTOR =
       ROWS.row("podSelector", Kind.TEXT, 0, 1_000)
           .byDefault("app.kubernetes.io/name=starling,app.kubernetes.io/component=speaker")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Selects the speakers' Pods, whose nodes define the quorum.");
   static final Setting SECRET =
       ROWS.row("secret", Kind.TEXT, 0, 253)
           .byDefault("memberlist")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Secret whose `secretkey` is the key. If empty, only `keyFile` counts, which"
                   + " may be a minute late.");
@@ -75,7 +75,7 @@ final class KubernetesSettings {
           .doc("A cordoned node owns an IP only if no other node can.");
   static final Setting DRAIN_ANNOTATION =
       ROWS.row("drainAnnotation", Kind.TEXT, 1, 317)
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Drains Nodes with this annotation, such as `starling.dev/drain`, unless its"
                   + " value is `false`.");
@@ -107,23 +107,23 @@ final class KubernetesSettings {
   static final Setting STATUS =
       ROWS.row("status", Kind.FLAG)
           .byDefault("true")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Writes a ServiceL2Status or ServiceBGPStatus for each announced Service, if"
                   + " that CRD exists.");
   static final Setting EVENTS =
       ROWS.row("events", Kind.FLAG)
           .byDefault("true")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Writes an Event when a Service changes its owner.");
   static final Setting CACHE_FILE =
       ROWS.row("cacheFile", Kind.TEXT, 1, 4_096)
-          .needsRestart()
+          .onlyAtStart()
           .doc("File of the last plan, for a start without the API server.");
   static final Setting AUTO_ROTATE =
       ROWS.row("autoRotate", Kind.DURATION, 600_000, 366L * 24 * 3_600_000)
           .otherwise("`" + Variables.AUTO_ROTATE + "`, then never")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Age at which a speaker replaces the key in the Secret. Needs the right to"
                   + " patch it. An empty value turns rotation off.");

@@ -33,22 +33,22 @@ public final class Settings {
   public static final Setting NODE =
       ROWS.row("node", Kind.NAME, 1, 253)
           .otherwise("`STARLING_NODE`, then the host name")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Name of this node. The election hashes it, so a renamed node owns other IPs.");
   static final Setting BIND =
       ROWS.row("bind", Kind.ADDRESS)
           .otherwise("`STARLING_BIND`, then the address of this node in `peers`")
-          .needsRestart()
+          .onlyAtStart()
           .doc("This node's address for traffic between speakers.");
   static final Setting PORT =
       ROWS.row("port", Kind.INTEGER, 1, 65_535)
           .byDefault("7946")
-          .needsRestart()
+          .onlyAtStart()
           .doc("UDP port for traffic between speakers.");
   static final Setting CLUSTER =
       ROWS.row("cluster", Kind.NAME, 1, 64)
           .byDefault("starling")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Name of the cluster. A speaker ignores other clusters.");
   static final Setting PEERS =
       ROWS.row("peers", Kind.SECTIONS, 1, 1_024)
@@ -65,10 +65,10 @@ public final class Settings {
           .otherwise("`port` of this node")
           .doc("The peer's `port`.");
   static final Setting ONE_NODE_CLUSTER =
-      ROWS.flag("oneNodeCluster").needsRestart().doc("Allows an empty `peers` list.");
+      ROWS.flag("oneNodeCluster").onlyAtStart().doc("Allows an empty `peers` list.");
   static final Setting VOTE_ONLY =
       ROWS.flag("voteOnly")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "This host [only counts for the quorum](../guides/third-vote.md), and has no `services`.");
   static final Setting KEY_FILE =
@@ -195,12 +195,12 @@ public final class Settings {
   static final Setting DETECTION_INTERVAL =
       ROWS.row("detection.interval", Kind.DURATION, 2, 5_000)
           .byDefault("50ms")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Time between heartbeats. A shorter time tolerates more loss.");
   static final Setting DETECTION_TIMEOUT =
       ROWS.row("detection.timeout", Kind.DURATION, 8, 60_000)
           .byDefault("200ms")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Silence after which an observer suspects a member: at least 3.34 intervals."
                   + " A shorter time risks false failovers. Use one value on all nodes, or a node"
@@ -208,7 +208,7 @@ public final class Settings {
   static final Setting DETECTION_OBSERVERS =
       ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
           .byDefault("4", "`4`; with Kubernetes `16` while another member sets it")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "How many peers monitor each member. Use one value on all nodes. The policy"
                   + " `unique` needs 3, or all peers.");
@@ -226,7 +226,7 @@ public final class Settings {
   static final Setting SETTLE =
       ROWS.row("settle", Kind.DURATION, 100, 60_000)
           .byDefault("1s")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "How long a starting speaker waits for missing peers. A longer time protects"
                   + " live owners.");
@@ -238,17 +238,17 @@ public final class Settings {
                   + " at least `1s`, or `0s`. No health check runs meanwhile.");
   static final Setting REALTIME =
       ROWS.flag("realtime")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Requests real-time priority (SCHED_RR), for busy nodes. Needs CAP_SYS_NICE.");
   static final Setting HTTP_ADDRESS =
       ROWS.row("http.address", Kind.ADDRESS)
           .fromVariable(Variables.HTTP_ADDRESS, "127.0.0.1")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Address of the unauthenticated [HTTP API](http-api.md).");
   static final Setting HTTP_PORT =
       ROWS.row("http.port", Kind.INTEGER, 1, 65_535)
           .byDefault("7473")
-          .needsRestart()
+          .onlyAtStart()
           .doc("TCP port of the HTTP API.");
   static final Setting HTTP_HOSTS =
       ROWS.row("http.hosts", Kind.NAMES, 0, 64)

@@ -95,7 +95,8 @@ public final class SettingsTable {
       return otherwise("required");
     }
 
-    public Row needsRestart() {
+    /** Marks a setting whose change takes effect only after a restart. */
+    public Row onlyAtStart() {
       live = false;
       return this;
     }

@@ -24,7 +24,14 @@ public record ElectionState(
     Set<ServiceIp> takenOver,
     Mandate mandate) {
   public static final ElectionState NONE =
-      new ElectionState(/* owners= */ null, /* settled= */ false, /* unsettled= */ 0, /* standby= */ false, Set.of(), Set.of(), Mandate.NONE);
+      new ElectionState(
+          /* owners= */ null,
+          /* settled= */ false,
+          /* unsettled= */ 0,
+          /* standby= */ false,
+          Set.of(),
+          Set.of(),
+          Mandate.NONE);
 
   /** Returns the state after a step of the core. */
   public ElectionState next(

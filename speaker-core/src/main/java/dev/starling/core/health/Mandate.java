@@ -12,7 +12,8 @@ import java.util.Map;
  *     answers for its IPs does not
  */
 public record Mandate(Map<ServiceIp, Order> orders, boolean hasQuorum, boolean awaited) {
-  public static final Mandate NONE = new Mandate(Map.of(), /* hasQuorum= */ true, /* awaited= */ true);
+  public static final Mandate NONE =
+      new Mandate(Map.of(), /* hasQuorum= */ true, /* awaited= */ true);
 
   /** Values of {@code STARLING_REASON}. */
   public static final String START = "start";

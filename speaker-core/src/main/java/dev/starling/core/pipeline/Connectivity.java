@@ -41,7 +41,9 @@ final class Connectivity implements RoutinePart, FieldSource {
   private final LinkChecks linkChecks;
   private final IsolationDetector isolation;
   private boolean awaitsReports;
-  private LinkChecks.Group group = new LinkChecks.Group(/* members= */ 1, /* alone= */ false, /* reported= */ false, /* settled= */ false);
+  private LinkChecks.Group group =
+      new LinkChecks.Group(
+          /* members= */ 1, /* alone= */ false, /* reported= */ false, /* settled= */ false);
 
   Connectivity(
       StepContext step,

@@ -11,7 +11,8 @@ final class InvalidObjectException extends RuntimeException {
   private final String reason;
 
   InvalidObjectException(String reason, String detail) {
-    super(detail, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+    super(
+        detail, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.reason = reason;
   }
 

@@ -8,6 +8,10 @@ package dev.starling.kube.plan.bgp;
  */
 final class PendingSecretException extends RuntimeException {
   PendingSecretException() {
-    super(/* message= */ null, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+    super(
+        /* message= */ null,
+        /* cause= */ null,
+        /* enableSuppression= */ false,
+        /* writableStackTrace= */ false);
   }
 }

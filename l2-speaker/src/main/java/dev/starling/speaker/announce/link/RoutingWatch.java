@@ -162,7 +162,8 @@ final class RoutingWatch implements Ports.Inspector {
     Map<Subnet, ReplyPath.Route> routes = lookup.routes(own, ips, history.withGateway);
     dropUnconfirmed(routes, history, nowNanos);
     history.inService = true;
-    return new ReplyPath(routes, ips.last().isIpv6() && isTentative(card), lookup.isolatedVrf(ips));
+    boolean isTentative = ips.last().isIpv6() && readTentative().contains(card.index());
+    return new ReplyPath(routes, isTentative, lookup.isolatedVrf(ips));
   }
 
   private void dropUnconfirmed(
@@ -182,10 +183,14 @@ final class RoutingWatch implements Ports.Inspector {
     }
   }
 
-  private boolean isTentative(Card card) throws IOException {
+  /**
+   * Returns the indexes of the cards with a tentative address. Asks once after each {@link
+   * #readCards}.
+   */
+  private Set<Integer> readTentative() throws IOException {
     if (tentative == null) {
       tentative = kernel.tentative();
     }
-    return tentative.contains(card.index());
+    return tentative;
   }
 }

@@ -40,7 +40,7 @@ public final class AssignTable {
   public static final Setting ASSIGN =
       ROWS.flag("assign")
           .fromVariable(Variables.ASSIGN, "false")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Assigns IPs to LoadBalancer Services. Needs the rights of the component `assign`.");
   public static final Setting EXTERNAL_IPS =
       ROWS.flag("externalIPs")
@@ -50,7 +50,7 @@ public final class AssignTable {
   public static final Setting GENERATE_KEY =
       ROWS.flag("generateKey")
           .fromVariable(Variables.GENERATE_KEY, "false")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Write a random key into `secret` if it has none. Needs the right to patch it.");
 
   /** The rows, in the order of the page's table. */

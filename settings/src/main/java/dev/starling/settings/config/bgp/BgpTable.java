@@ -39,7 +39,7 @@ public final class BgpTable {
   static final Setting GUARD_TIMEOUT =
       ROWS.row("guardTimeout", Kind.DURATION, 200, 60_000)
           .byDefault("500ms", "`500ms`, or the stall grace while that is in force")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "How long the routes outlive a frozen speaker. A shorter time risks false"
                   + " withdrawals on busy nodes.");
@@ -156,28 +156,28 @@ public final class BgpTable {
   static final Setting BACKEND =
       ROWS.choice("backend", "frr", "frr-k8s")
           .byDefault("frr")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Kubernetes only: `frr-k8s` announces [through frr-k8s](../guides/frr-k8s.md).");
   static final Setting FRR_K8S_NAMESPACE =
       ROWS.row("frrK8s.namespace", Kind.TEXT, 1, 63)
           .otherwise("`kubernetes.metallbNamespace`")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Namespace of frr-k8s's Pods.");
 
   static final Setting PROGRAMS =
       ROWS.row("frr.programs", Kind.TEXT, 1, PATH_MAX)
           .byDefault("/usr/lib/frr")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Folder with FRR's daemons. The default also stands for `/usr/libexec/frr`.");
   static final Setting SOCKETS =
       ROWS.row("frr.sockets", Kind.TEXT, 1, SOCKETS_MAX)
           .otherwise("`STARLING_FRR_SOCKETS`, then a private folder")
-          .needsRestart()
+          .onlyAtStart()
           .doc("Folder for the sockets of the daemons and their guard.");
   static final Setting EXTERNAL =
       ROWS.row("frr.external", Kind.FLAG)
           .otherwise("whether `STARLING_FRR_SOCKETS` is set")
-          .needsRestart()
+          .onlyAtStart()
           .doc("The guard and the daemons run in another container, which shares `sockets`.");
 
   /** The rows above, in their order. */

@@ -69,7 +69,7 @@ public final class ClusterTable {
 
   private static Setting annotation(String field) {
     return ROWS.row("autodiscovery[].fromAnnotations." + field, Kind.TEXT, 1, KEY_BYTES)
-        .needsRestart()
+        .onlyAtStart()
         .doc("Key of the annotation that gives `" + field + "` if no label does.");
   }
 

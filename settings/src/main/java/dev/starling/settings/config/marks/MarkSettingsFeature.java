@@ -18,14 +18,14 @@ public final class MarkSettingsFeature implements SettingsFeature {
   private static final Setting DEAD_NODES =
       ROWS.choice("kubernetes.deadNodes", "ignore", "log", "mark")
           .fromVariable("STARLING_DEAD_NODES", "ignore")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "`mark` sets a [dead node's](../guides/dead-nodes.md) Pods to not ready, for"
                   + " Services that opt in. `log` only names them.");
   private static final Setting DEAD_NODES_ALL =
       ROWS.row("kubernetes.deadNodesAllServices", Kind.FLAG)
           .fromVariable("STARLING_DEAD_NODES_ALL_SERVICES", "false")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Applies `deadNodes` to every served Service, unless it [opts"
                   + " out](../guides/dead-nodes.md#leave-out-a-service).");
@@ -33,7 +33,7 @@ public final class MarkSettingsFeature implements SettingsFeature {
   private static final Setting DEAD_NODES_BACKENDS =
       ROWS.row("kubernetes.deadNodesBackends", Kind.FLAG)
           .fromVariable("STARLING_DEAD_NODES_BACKENDS", "false")
-          .needsRestart()
+          .onlyAtStart()
           .doc(
               "Also applies `deadNodes` to the [backends](../guides/dead-nodes.md#turn-marks-on) of"
                   + " ingress controllers and gateways. Needs `deadNodesAllServices`.");

@@ -68,7 +68,13 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   private Assignment assignment = Assignment.NONE;
   private Effect.SetRoutes last = new Effect.SetRoutes(Routing.NONE, BgpStatus.NONE);
   private RouteSelection.Facts facts =
-      new RouteSelection.Facts(/* settled= */ false, /* replaced= */ false, /* draining= */ false, /* lease= */ true, /* quorum= */ false, /* inSession= */ false);
+      new RouteSelection.Facts(
+          /* settled= */ false,
+          /* replaced= */ false,
+          /* draining= */ false,
+          /* lease= */ true,
+          /* quorum= */ false,
+          /* inSession= */ false);
   private RouteReport report = RouteReport.NONE;
   private @Nullable List<Byte> field;
   private @Nullable Key key;

@@ -45,7 +45,16 @@ record RouteReport(
 
   /** What a member declares by sending nothing. */
   static final RouteReport NONE =
-      new RouteReport(/* hasPeers= */ false, /* paused= */ false, /* level= */ 0, /* digest= */ 0, Set.of(), /* graceful= */ false, /* connecting= */ false, Map.of(), /* demoted= */ false);
+      new RouteReport(
+          /* hasPeers= */ false,
+          /* paused= */ false,
+          /* level= */ 0,
+          /* digest= */ 0,
+          Set.of(),
+          /* graceful= */ false,
+          /* connecting= */ false,
+          Map.of(),
+          /* demoted= */ false);
 
   private static final int HAS_PEERS = 1;
   private static final int PAUSED = 2;

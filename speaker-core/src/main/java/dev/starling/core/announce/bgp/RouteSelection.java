@@ -163,7 +163,7 @@ final class RouteSelection {
     if (stale && peers.isAnnounced(ip)) {
       return "stalePlan";
     }
-    boolean delayed = !fit.hasLasted(ip, in.plan.announceDelay().toNanos(), nowNanos);
+    boolean delayed = fit.countDown(ip, in.plan.announceDelay().toNanos(), nowNanos) > 0;
     if (delayed && !announced.contains(ip)) {
       return "delayed";
     }
@@ -175,7 +175,7 @@ final class RouteSelection {
       RoutedService service, ServiceIp ip, Unfitness reason, Inputs in, long nowNanos) {
     dependsOnPeers = true;
     anyDemoted = true;
-    boolean informed = in.checked || unfit.hasLasted(ip, LISTS_NANOS, nowNanos);
+    boolean informed = in.checked || unfit.countDown(ip, LISTS_NANOS, nowNanos) == 0;
     boolean byBgp = !service.advertisements().isEmpty();
     if (peers.isAnnounced(ip)
         || (byBgp && peers.isKept(ip))
@@ -183,7 +183,7 @@ final class RouteSelection {
       boolean waits =
           !in.checked
               && announced.contains(ip)
-              && !outranked.hasLasted(ip, CROSSING_NANOS, nowNanos);
+              && outranked.countDown(ip, CROSSING_NANOS, nowNanos) > 0;
       return waits ? ANNOUNCED : reason.routeCode;
     }
     return (in.facts.settled && informed) || announced.contains(ip) ? ANNOUNCED : "joining";
@@ -199,7 +199,7 @@ final class RouteSelection {
     }
     if (announced.contains(ip) && (!service.unique() || (in.facts.draining && in.facts.lease))) {
       dependsOnPeers = true;
-      if (!peers.isAnnounced(ip) && !lost.hasLasted(ip, SUCCESSOR_NANOS, nowNanos)) {
+      if (!peers.isAnnounced(ip) && lost.countDown(ip, SUCCESSOR_NANOS, nowNanos) > 0) {
         return ANNOUNCED;
       }
     }
@@ -248,7 +248,7 @@ final class RouteSelection {
       if (route.isAnnounced()
           && displaces
           && (in.facts.inSession || !byBgp)
-          && healthy.hasLasted(route.ip(), overlapNanos(service), nowNanos)
+          && healthy.countDown(route.ip(), overlapNanos(service), nowNanos) == 0
           && (wanted || service.ownerOnly())) {
         if (service.ownerOnly() || weight == 0) {
           ips.add(route.ip());

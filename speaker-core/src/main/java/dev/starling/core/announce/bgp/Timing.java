@@ -12,17 +12,20 @@ final class Timing {
   private long deadlineNanos = Instants.NEVER;
   private long passDeadlineNanos = Instants.NEVER;
 
-  /** Records that the condition holds in this pass, and returns whether it has held that long. */
-  boolean hasLasted(ServiceIp ip, long nanos, long nowNanos) {
+  /**
+   * Records that the condition holds in this pass, and returns how much of {@code nanos} it must
+   * still hold: 0 once it has held that long.
+   */
+  long countDown(ServiceIp ip, long nanos, long nowNanos) {
     if (nanos == 0) {
-      return true;
+      return 0;
     }
     long since = sinceNanos.getOrDefault(ip, nowNanos);
     thisPass.put(ip, since);
     boolean lasted = nowNanos - since >= nanos;
     passDeadlineNanos =
         lasted ? passDeadlineNanos : Instants.earlier(passDeadlineNanos, since + nanos);
-    return lasted;
+    return lasted ? 0 : nanos - (nowNanos - since);
   }
 
   /** Ends a pass, and forgets the IPs that it did not ask about. */

@@ -158,17 +158,18 @@ public final class DuplicateAddressProbe {
     return check != null && check.phase == Phase.ELSEWHERE ? check.answeredBy : null;
   }
 
-  /**
-   * Whether the IP's first round of probes is still running. If so, {@link #changes} will grow when
-   * it ends.
-   */
-  boolean awaits(ServiceIp ip) {
+  /** Whether the IP's first round of probes is still running. */
+  boolean isInFirstRound(ServiceIp ip) {
     DuplicateProbeState check = checks.get(ip);
-    if (check == null || check.phase != Phase.PROBING) {
-      return false;
+    return check != null && check.phase == Phase.PROBING;
+  }
+
+  /** Makes {@link #changes} grow when the IP's first round ends, even if a host answers. */
+  void watchFirstRound(ServiceIp ip) {
+    DuplicateProbeState check = checks.get(ip);
+    if (check != null) {
+      check.awaited = true;
     }
-    check.awaited = true;
-    return true;
   }
 
   /** Discards all probes, when the speaker needs none for its claims. */
@@ -366,7 +367,9 @@ public final class DuplicateAddressProbe {
    */
   public void evaluate(boolean alone, long nowNanos) {
     boolean silenced = pauses.isLong(clock.when(nowNanos));
-    if (pauses.hasPaused(alone, nowNanos, clock.when(nowNanos))) {
+    boolean paused = pauses.hasPaused(alone, nowNanos, clock.when(nowNanos));
+    pauses.noteStep(alone, nowNanos, clock.when(nowNanos));
+    if (paused) {
       // A busy host has many short pauses, which a peer's second round outlasts.
       boolean keeps = !silenced && verify(nowNanos);
       checks.values().stream()

@@ -21,24 +21,26 @@ final class PauseDetector {
   private long lastListenedNanos = Instants.NEVER;
   private long lastNanos;
 
-  /** Whether a pause that ends now has stopped the answers. Call it before {@link #hasPaused}. */
+  /** Whether a pause that ends now has stopped the answers. Call it before {@link #noteStep}. */
   boolean isLong(long nowNanos) {
     return nowNanos - lastNanos >= REAL_GAP_NANOS;
   }
 
   /**
-   * Whether the process has paused since the last call, and the speaker was alone at both calls.
+   * Whether the process has paused since {@link #noteStep}, and the speaker was alone both times.
    *
    * @param listenedNanos the current time of the {@code ListeningClock}
    */
   boolean hasPaused(boolean alone, long listenedNanos, long nowNanos) {
-    boolean paused =
-        alone
-            && lastListenedNanos != Instants.NEVER
-            && (listenedNanos - lastListenedNanos > IDLE_NANOS
-                || nowNanos - lastNanos >= REAL_GAP_NANOS);
+    return alone
+        && lastListenedNanos != Instants.NEVER
+        && (listenedNanos - lastListenedNanos > IDLE_NANOS
+            || nowNanos - lastNanos >= REAL_GAP_NANOS);
+  }
+
+  /** Records a step, from which the next gap is measured. */
+  void noteStep(boolean alone, long listenedNanos, long nowNanos) {
     lastListenedNanos = alone ? listenedNanos : Instants.NEVER;
     lastNanos = nowNanos;
-    return paused;
   }
 }

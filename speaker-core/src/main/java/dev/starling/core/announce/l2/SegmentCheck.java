@@ -72,7 +72,16 @@ public final class SegmentCheck implements ForeignOwnerProbe {
 
   private boolean newGroup;
   private Input input =
-      new Input(Collections.emptySortedMap(), /* mustProbe= */ false, /* mayProbe= */ false, Set.of(), /* keepsOwnIps= */ false, /* yields= */ false, /* probeChanges= */ 0, List.of(), Set.of());
+      new Input(
+          Collections.emptySortedMap(),
+          /* mustProbe= */ false,
+          /* mayProbe= */ false,
+          Set.of(),
+          /* keepsOwnIps= */ false,
+          /* yields= */ false,
+          /* probeChanges= */ 0,
+          List.of(),
+          Set.of());
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
   private boolean missingNodesAreQuorum;
@@ -286,9 +295,14 @@ public final class SegmentCheck implements ForeignOwnerProbe {
     // `together` service. That peer owns the service, even if its settings file lacks this IP.
     if (request.together().stream().anyMatch(this::isServedByPeer)) {
       waiting.put(ip, Silence.ANSWERED_ELSEWHERE);
-    } else if (request.previous() == ClaimRequest.Previous.UNKNOWN
-        && request.together().stream().anyMatch(probe::awaits)) {
-      waiting.put(ip, Silence.ASKING);
+    } else if (request.previous() == ClaimRequest.Previous.UNKNOWN) {
+      for (ServiceIp other : request.together()) {
+        if (probe.isInFirstRound(other)) {
+          probe.watchFirstRound(other);
+          waiting.put(ip, Silence.ASKING);
+          break;
+        }
+      }
     }
     boolean claimable = request.claimable() && !waiting.containsKey(ip);
     probe.admits(ip, request.previous(), claimable, listeningNanos);

@@ -17,13 +17,17 @@ final class NetworkHint {
   }
 
   /** Whether the condition is set, although this node passes at some port and fails at none. */
-  boolean isRefuted(Rounds rounds) {
+  boolean isRefuted() {
+    return present && refuted;
+  }
+
+  /** Takes the latest verdicts of the probes. */
+  void weigh(Rounds rounds) {
     PortVerdicts verdicts = rounds.verdicts;
     // A new condition or one lost SYN begins a trial, whose verdict decides.
     boolean passes =
         !verdicts.passed.isEmpty()
             || (refuted && rounds.ports().stream().anyMatch(verdicts::isUndecided));
     refuted = passes && verdicts.failed.isEmpty();
-    return present && refuted;
   }
 }

@@ -29,9 +29,12 @@ public record ServiceProbePlan(
    * @param onHosts whether the endpoints are outside the Pod network, and so prove nothing about it
    */
   public record Pods(boolean local, boolean remote, @Nullable String onlyOn, boolean onHosts) {
-    public static final Pods ON_HOSTS = new Pods(/* local= */ false, /* remote= */ false, /* onlyOn= */ null, /* onHosts= */ true);
-    public static final Pods NONE = new Pods(/* local= */ false, /* remote= */ false, /* onlyOn= */ null);
-    public static final Pods LOCAL = new Pods(/* local= */ true, /* remote= */ false, /* onlyOn= */ null);
+    public static final Pods ON_HOSTS =
+        new Pods(/* local= */ false, /* remote= */ false, /* onlyOn= */ null, /* onHosts= */ true);
+    public static final Pods NONE =
+        new Pods(/* local= */ false, /* remote= */ false, /* onlyOn= */ null);
+    public static final Pods LOCAL =
+        new Pods(/* local= */ true, /* remote= */ false, /* onlyOn= */ null);
 
     public Pods(boolean local, boolean remote, @Nullable String onlyOn) {
       this(local, remote, onlyOn, false);

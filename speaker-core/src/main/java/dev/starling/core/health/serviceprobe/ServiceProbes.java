@@ -200,7 +200,8 @@ public final class ServiceProbes implements RoutinePart {
       stale = false;
       publish();
     }
-    rank.spare(hint.isRefuted(rounds) ? withCompanions(served) : Set.of());
+    hint.weigh(rounds);
+    rank.spare(hint.isRefuted() ? withCompanions(served) : Set.of());
     outcome =
         new Outcome(
             rank.revision(),

@@ -25,5 +25,12 @@ public record ServingState(
     boolean cutOff,
     boolean merging,
     Set<ServiceIp> provisional) {
-  static final ServingState STARTING = new ServingState(/* leased= */ true, /* settled= */ false, /* quorum= */ false, /* cutOff= */ false, /* merging= */ false, Set.of());
+  static final ServingState STARTING =
+      new ServingState(
+          /* leased= */ true,
+          /* settled= */ false,
+          /* quorum= */ false,
+          /* cutOff= */ false,
+          /* merging= */ false,
+          Set.of());
 }

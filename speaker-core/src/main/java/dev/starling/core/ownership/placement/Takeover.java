@@ -16,7 +16,12 @@ package dev.starling.core.ownership.placement;
 public record Takeover(
     long delayNanos, boolean promotes, boolean checksStandby, long checkLagNanos) {
   /** The winner of the election claims at once. */
-  public static final Takeover AT_ONCE = new Takeover(/* delayNanos= */ 0, /* promotes= */ false, /* checksStandby= */ false, /* checkLagNanos= */ 0);
+  public static final Takeover AT_ONCE =
+      new Takeover(
+          /* delayNanos= */ 0,
+          /* promotes= */ false,
+          /* checksStandby= */ false,
+          /* checkLagNanos= */ 0);
 
   public boolean waits() {
     return promotes || delayNanos > 0;

@@ -279,7 +279,10 @@ public final class EvenSpread implements Allotter, ClaimRuleSource {
   }
 
   private void placeNewIps(long nowNanos) {
-    if (ownership.isEstablished() && !awaitsMembers(nowNanos)) {
+    if (ownership.isEstablished()) {
+      deferUntilDescribed(nowNanos);
+    }
+    if (ownership.isEstablished() && placeNanos == Instants.NEVER) {
       Distribution all = distribution();
       List<Unit> taken =
           usable(Balancer.place(all, newIps.retainOpen(all), all.nodes.indexOf(node)));
@@ -290,14 +293,16 @@ public final class EvenSpread implements Allotter, ClaimRuleSource {
     newIps.update(ownership.isEstablished(), nowNanos);
   }
 
-  /** The news that the group has formed may overtake the description of its last member. */
-  private boolean awaitsMembers(long nowNanos) {
+  /**
+   * Sets {@link #placeNanos} to the end of the wait for unsettled members, or to never if there is
+   * no wait. The news that the group has formed may overtake the description of its last member.
+   */
+  private void deferUntilDescribed(long nowNanos) {
     formedNanos = Instants.earlier(formedNanos, nowNanos + DESCRIBE_NANOS);
     boolean awaits =
         !Instants.hasCome(formedNanos, nowNanos)
             && !members.facts(own.wanted()).values().stream().allMatch(NodeFacts::settled);
     placeNanos = awaits ? formedNanos : Instants.NEVER;
-    return awaits;
   }
 
   /** Returns whether another review must follow, even if nothing changes. */

@@ -46,7 +46,13 @@ public final class WhatIf {
   }
 
   private static NodeFacts draining(NodeFacts now) {
-    return new NodeFacts(now.node(), /* member= */ true, now.settled(), /* draining= */ true, now.usableLinks(), now.lastResortFor());
+    return new NodeFacts(
+        now.node(),
+        /* member= */ true,
+        now.settled(),
+        /* draining= */ true,
+        now.usableLinks(),
+        now.lastResortFor());
   }
 
   /** Returns the quorum of the remaining members. */

@@ -27,7 +27,15 @@ public record BgpSettings(
     List<StaticBfdPeer> staticBfd) {
   /** A file without the section. */
   public static final BgpSettings NONE =
-      new BgpSettings(/* enabled= */ false, /* localAs= */ null, /* routerId= */ null, /* listenPort= */ 0, /* fastWithdrawal= */ false, Duration.ZERO, List.of(), List.of());
+      new BgpSettings(
+          /* enabled= */ false,
+          /* localAs= */ null,
+          /* routerId= */ null,
+          /* listenPort= */ 0,
+          /* fastWithdrawal= */ false,
+          Duration.ZERO,
+          List.of(),
+          List.of());
 
   public BgpSettings {
     peers = List.copyOf(peers);

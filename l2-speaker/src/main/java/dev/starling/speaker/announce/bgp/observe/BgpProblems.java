@@ -139,7 +139,12 @@ final class BgpProblems {
         if (session != null) {
           out.add(downInFrrK8s(peer, session));
         }
-      } else if (session != null && keepsResetting(address, session, nowNanos)) {
+        continue;
+      }
+      if (session != null) {
+        countResets(address, session.drops(), nowNanos);
+      }
+      if (session != null && keepsResetting(address)) {
         out.add(
             ProblemCode.BGP_SESSION_DOWN.about(
                 address,
@@ -190,8 +195,13 @@ final class BgpProblems {
    * Whether the session is reset again and again. Such a session is never down for as long as
    * GRACE, so it would otherwise not be reported.
    */
-  private boolean keepsResetting(String address, FrrState.SessionState session, long nowNanos) {
-    long drops = session.drops();
+  private boolean keepsResetting(String address) {
+    Resets seen = resets.get(address);
+    return seen != null && seen.drops - seen.before >= LOOP_RESETS;
+  }
+
+  /* The count starts anew after LOOP_GAP without a reset, and when FRR's own count falls. */
+  private void countResets(String address, long drops, long nowNanos) {
     Resets seen = resets.get(address);
     if (seen == null || drops < seen.drops || nowNanos - seen.changedNanos > LOOP_GAP.toNanos()) {
       seen = new Resets(drops, drops, nowNanos);
@@ -199,7 +209,6 @@ final class BgpProblems {
       seen = new Resets(seen.before, drops, nowNanos);
     }
     resets.put(address, seen);
-    return drops - seen.before >= LOOP_RESETS;
   }
 
   /*
