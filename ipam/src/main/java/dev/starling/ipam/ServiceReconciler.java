@@ -146,7 +146,7 @@ final class ServiceReconciler {
     }
     ServiceDecision decision = rules.get().decide(service);
     if (decision instanceof ServiceDecision.Write write) {
-      if (isDue(service, write) && !restores.await(service)) {
+      if (!postpone(service, write) && !restores.await(service)) {
         start(service, write);
       } else {
         book.plan(key, List.of());
@@ -198,10 +198,13 @@ final class ServiceReconciler {
     }
   }
 
-  /** Returns whether to write now. If not, it schedules the next decision. */
-  private boolean isDue(Service service, ServiceDecision.Write write) {
+  /**
+   * Puts off a write that is not due, and returns whether it did. It schedules the next decision,
+   * unless the write is left to the leader.
+   */
+  private boolean postpone(Service service, ServiceDecision.Write write) {
     if (!leader && !service.ips().isEmpty()) {
-      return false;
+      return true;
     }
     long now = clock.getAsLong();
     ServiceHistory history = historyOf(service.key());
@@ -234,7 +237,7 @@ final class ServiceReconciler {
     if (due - now > 0) {
       agenda.at(service.key(), due);
     }
-    return due - now <= 0;
+    return due - now > 0;
   }
 
   private Duration grace(Service service, ServiceDecision.Withdrawal withdrawal) {

@@ -99,7 +99,7 @@ final class ForeignFlows {
     }
     Rule known = foreign(hook).flow().notIn(UNCLAIMED);
     // A renewal would undo an expiry that stands for a deletion.
-    (SetDeletion.isSupported() ? known.flow().update(FOREIGN) : known).jump(detours);
+    (SetDeletion.checkSupport() ? known.flow().update(FOREIGN) : known).jump(detours);
     foreign(hook).flow().update(UNCLAIMED).proceed();
     // The kernel refuses a packet from outside whose source is one of its own addresses.
     reply(hook).state(Rule.CT_ESTABLISHED).withoutNat().dupToLoopback().drop();

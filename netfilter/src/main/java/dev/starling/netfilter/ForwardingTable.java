@@ -74,7 +74,7 @@ public final class ForwardingTable implements AutoCloseable {
    * Whether the table is as this object wrote it, and not flushed or replaced by a saved copy.
    * Before the first write, any installed table counts.
    */
-  public boolean isIntact(Family family) throws IOException {
+  public boolean checkIntact(Family family) throws IOException {
     List<String> chains = written.get(family);
     return checks
         .computeIfAbsent(family, _ -> new IntactCheck(listing::generation))

@@ -164,7 +164,7 @@ public final class PingTable implements AutoCloseable {
   }
 
   /** Whether the last write is in force, and not flushed or replaced by an older copy. */
-  public boolean isIntact() throws IOException {
+  public boolean checkIntact() throws IOException {
     return intact.run(() -> listing.hasSet(family, written) && listing.rules(family, RATES) > 0);
   }
 

@@ -380,7 +380,7 @@ public final class Rule {
 
   /** Deletes the loaded key, or has it expire in a moment if the kernel cannot. */
   public Rule forget(String set) {
-    if (SetDeletion.isSupported()) {
+    if (SetDeletion.checkSupport()) {
       return delete(set);
     }
     expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER);

@@ -21,7 +21,8 @@ public final class SetDeletion {
 
   private SetDeletion() {}
 
-  static boolean isSupported() {
+  /** Asks the kernel until it has given an answer once, and returns whether it can delete. */
+  static boolean checkSupport() {
     if (supported == null) {
       supported = test();
     }

@@ -178,7 +178,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
           ? new Due<>(reminders.pollFirstEntry().getKey(), Announcements.Part.FIRST)
           : null;
     }
-    return isDue(repetitions, nowNanos) && mayRepeat(repetitions.first().frames(), nowNanos)
+    return isDue(repetitions, nowNanos) && tryTakeRepetition(repetitions.first().frames(), nowNanos)
         ? handOut(repetitions.first(), nowNanos)
         : null;
   }
@@ -188,7 +188,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
   }
 
   /** Takes tokens from both buckets, or from neither. */
-  private boolean mayRepeat(int frames, long nowNanos) {
+  private boolean tryTakeRepetition(int frames, long nowNanos) {
     return pace.availableAtNanos(frames, nowNanos) == nowNanos
         && repetitionPace.take(frames, nowNanos)
         && pace.take(frames, nowNanos);

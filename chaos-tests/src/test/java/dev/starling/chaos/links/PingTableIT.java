@@ -85,9 +85,9 @@ class PingTableIT extends KernelCase {
       write(any, own, LONG);
       ping.awaitMoreReplies();
     }
-    assertThat(node.namespace.call(table::isIntact)).isTrue();
+    assertThat(node.namespace.call(table::checkIntact)).isTrue();
     node.run("nft", "flush ruleset");
-    assertThat(node.namespace.call(table::isIntact)).isFalse();
+    assertThat(node.namespace.call(table::checkIntact)).isFalse();
     write(any, own, Duration.ofMillis(100));
     KernelHost.soon().until(() -> thrice(monitor) == 0);
     assertThat(node.remove(Footprint.PING))

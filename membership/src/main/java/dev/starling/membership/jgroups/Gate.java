@@ -202,11 +202,12 @@ final class Gate {
   }
 
   /**
-   * Whether a speaker sends from a listed address under another name than the listed one. Such a
-   * speaker is refused: it would own IPs under an unknown name, or displace the host that has the
-   * name. A member with a known name stays, because the list may be ahead of an address change.
+   * Refuses a speaker that sends from a listed address under another name than the listed one, and
+   * returns whether it did. Such a speaker would own IPs under an unknown name, or displace the
+   * host that has the name. A member with a known name stays, because the list may be ahead of an
+   * address change.
    */
-  boolean isMisnamed(Address sender, IpAddress source, @Nullable View view) {
+  boolean refuseIfMisnamed(Address sender, IpAddress source, @Nullable View view) {
     ExpectedHosts.Host listed = onlyExpected ? hosts.at(source).orElse(null) : null;
     MemberId member = listed == null ? null : JGroupsAddresses.member(sender).orElse(null);
     if (listed == null || member == null || member.node() == listed.node()) {

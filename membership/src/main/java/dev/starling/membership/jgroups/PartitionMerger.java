@@ -380,7 +380,7 @@ final class PartitionMerger extends MERGE3 {
       if (!current.containsMember(sender)) {
         if (body == HANDOVER) {
           handover.requested(gms(), current);
-        } else if (isHandoverDue(hello, current, now)) {
+        } else if (weighHandover(hello, current, now)) {
           send(new BytesMessage(hello.address(), new byte[] {HANDOVER}), current, outside);
         }
       }
@@ -393,10 +393,11 @@ final class PartitionMerger extends MERGE3 {
   }
 
   /**
-   * Whether to request that the hello's sender take over from its coordinator, which we cannot
-   * reach. Never if that coordinator is missing from our list of peers: the list is then wrong.
+   * Notes whether the hello's coordinator is reachable. Returns whether to request that the sender
+   * take over from its coordinator, which we cannot reach. Never if that coordinator is missing
+   * from our list of peers: the list is then wrong.
    */
-  private boolean isHandoverDue(HelloHeader.Hello hello, View current, long now) {
+  private boolean weighHandover(HelloHeader.Hello hello, View current, long now) {
     Address coordinator = hello.view().getCreator();
     if (!current.getCreator().equals(local_addr)
         || current.containsMember(coordinator)

@@ -55,7 +55,7 @@ class SealedTransport extends UDP {
     setId(WireIds.TRANSPORT);
     ip_mcast = false;
     message_processing_policy = null; // or JGroups replaces the next one by its own
-    msg_processing_policy = new InlineSignals(this::isMisnamed);
+    msg_processing_policy = new InlineSignals(this::refuseIfMisnamed);
   }
 
   /** Disables JGroups' diagnostics, which would let any host read and change settings. */
@@ -112,7 +112,8 @@ class SealedTransport extends UDP {
     SignalEnvelope known = envelope;
     byte[] data = open(source, datagram, 0, length).orElse(null);
     SignalEnvelope.Received signal = known == null || data == null ? null : known.read(data);
-    return signal == null || gate.isMisnamed(JGroupsAddresses.address(signal.from()), source, view)
+    return signal == null
+            || gate.refuseIfMisnamed(JGroupsAddresses.address(signal.from()), source, view)
         ? null
         : signal;
   }
@@ -129,7 +130,7 @@ class SealedTransport extends UDP {
     if (signal == null || !(up_prot instanceof DetectorProtocol detector)) {
       return false;
     }
-    if (!gate.isMisnamed(JGroupsAddresses.address(signal.from()), source, view)) {
+    if (!gate.refuseIfMisnamed(JGroupsAddresses.address(signal.from()), source, view)) {
       detector.received(signal.from(), signal.header());
     }
     return true;
@@ -185,9 +186,9 @@ class SealedTransport extends UDP {
     }
   }
 
-  private boolean isMisnamed(Address sender) {
+  private boolean refuseIfMisnamed(Address sender) {
     IpAddress source = receivingFrom;
-    return source != null && gate.isMisnamed(sender, source, view);
+    return source != null && gate.refuseIfMisnamed(sender, source, view);
   }
 
   /**

@@ -285,7 +285,7 @@ final class Prediction {
     Trees.kept(List.of(service), new LoadBalancerReader())
         .forEach(it -> IgnoredKeys.of(it).forEach(text -> draft.note(service, text)));
     List<String> details = new ArrayList<>();
-    boolean reached = !after.isEmpty() && isReached(key, after, verdict, details);
+    boolean reached = !after.isEmpty() && compareWays(key, after, verdict, details);
     ServiceOutcome.Kind kind;
     if (!after.containsAll(before)) {
       kind = ServiceOutcome.Kind.CHANGED;
@@ -307,7 +307,7 @@ final class Prediction {
   }
 
   /** Returns whether each way that reaches the IPs today still does, and describes the ways. */
-  private boolean isReached(
+  private boolean compareWays(
       String key, List<ServiceIp> ips, @Nullable ServiceVerdict verdict, List<String> details) {
     Set<String> answering = new TreeSet<>(speakers);
     answering.retainAll(

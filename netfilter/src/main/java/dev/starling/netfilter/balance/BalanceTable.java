@@ -81,16 +81,16 @@ public final class BalanceTable implements AutoCloseable {
   }
 
   /** Whether no other program has flushed the table, or replaced it by a saved copy. */
-  public boolean isIntact() throws IOException {
+  public boolean checkIntact() throws IOException {
     for (Family family : written.keySet()) {
-      if (!isIntact(family)) {
+      if (!checkIntact(family)) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean isIntact(Family family) throws IOException {
+  private boolean checkIntact(Family family) throws IOException {
     Written last = written.get(family);
     return last != null
         && listing.hasSet(family, last.ips)
@@ -129,7 +129,7 @@ public final class BalanceTable implements AutoCloseable {
   private void write(
       Family family, Map<Buckets, Set<ServiceFlows>> all, int ttlMax, Duration lifetime)
       throws IOException {
-    boolean intact = isIntact(family);
+    boolean intact = checkIntact(family);
     // After a failure, nothing is known of the table.
     Written last = written.remove(family);
     var next = new Written();
@@ -180,7 +180,7 @@ public final class BalanceTable implements AutoCloseable {
       try {
         flows.addAll(each.getValue().read());
       } catch (IOException e) {
-        if (isIntact(each.getKey())) {
+        if (checkIntact(each.getKey())) {
           throw e;
         }
       }
@@ -194,7 +194,7 @@ public final class BalanceTable implements AutoCloseable {
       try {
         sessionsOf(family).copy();
       } catch (IOException e) {
-        if (isIntact(family)) {
+        if (checkIntact(family)) {
           throw e;
         }
       }

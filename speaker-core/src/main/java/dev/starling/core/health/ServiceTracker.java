@@ -100,7 +100,7 @@ public final class ServiceTracker {
       }
       boolean first = transitions.owns(ip) == null;
       boolean taken = allTaken || now.takenOver().contains(ip);
-      if (now.silence() == null && !taken && isInDoubt(ip, owner, now.settled(), nowNanos)) {
+      if (now.silence() == null && !taken && waitOutDoubt(ip, owner, now.settled(), nowNanos)) {
         continue;
       }
       doubtedNanos.remove(ip);
@@ -136,7 +136,11 @@ public final class ServiceTracker {
     }
   }
 
-  private boolean isInDoubt(ServiceIp ip, @Nullable String owner, boolean settled, long nowNanos) {
+  /**
+   * Starts the wait if a lost IP has no certain owner, and returns whether that wait still runs.
+   */
+  private boolean waitOutDoubt(
+      ServiceIp ip, @Nullable String owner, boolean settled, long nowNanos) {
     boolean lost = Boolean.TRUE.equals(transitions.owns(ip)) && !node.equals(owner);
     return lost
         && (owner == null || !settled)

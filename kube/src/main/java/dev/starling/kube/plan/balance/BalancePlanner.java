@@ -147,7 +147,7 @@ final class BalancePlanner implements ConnectionPlanner.Extension {
     }
     int others = shared || service.isLocal() ? 0 : 1;
     return new Balance.Group(
-        service.name().toString(), ports, isByClient(service, values), others, weights);
+        service.name().toString(), ports, readHashesClient(service, values), others, weights);
   }
 
   /** Returns the nodes that could announce the Service on layer 2 if it shared no IP. */
@@ -175,7 +175,7 @@ final class BalancePlanner implements ConnectionPlanner.Extension {
     return oneEach;
   }
 
-  private static boolean isByClient(KubeService service, AnnotationValues values) {
+  private static boolean readHashesClient(KubeService service, AnnotationValues values) {
     boolean affinity = service.traffic().clientAffinity();
     Boolean asked = values.of(service, HASH, BalanceSettings::parseHashesClient);
     if (affinity && Boolean.FALSE.equals(asked)) {

@@ -197,7 +197,7 @@ final class Forwarder implements Upkeep.Keeper {
     Set<Family> due = EnumSet.noneOf(Family.class);
     for (Family family : setup.families) {
       // A claim does not wait for this test.
-      if (!newRules && !table.isIntact(family)) {
+      if (!newRules && !table.checkIntact(family)) {
         due.add(family);
         restored = true;
         if (!changed && !interrupted) {

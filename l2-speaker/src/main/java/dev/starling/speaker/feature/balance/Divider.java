@@ -134,7 +134,7 @@ final class Divider implements Upkeep.Keeper {
     if (next == null || !hasPort.getAsBoolean()) {
       return Routine.UNTIL_WOKEN;
     }
-    if (!next.equals(written) || !table.isIntact()) {
+    if (!next.equals(written) || !table.checkIntact()) {
       if (written == null || !written.request.tables().equals(next.request.tables())) {
         // The samples of new tables begin with the first read.
         sampleNanos = System.nanoTime();

@@ -126,7 +126,7 @@ final class PingWorker implements Upkeep.Keeper {
       List<Object> next = List.of(now, reserved);
       if (!next.equals(inputs)
           || Instants.hasCome(dueNanos, System.nanoTime())
-          || (installed && !table.isIntact())) {
+          || (installed && !table.checkIntact())) {
         inputs = List.of();
         write(now, reserved);
         inputs = next;

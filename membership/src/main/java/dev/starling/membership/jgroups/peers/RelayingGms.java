@@ -108,7 +108,7 @@ public final class RelayingGms extends GMS {
       // JGroups would fail on the missing view. The merge leader goes on without this speaker.
       return true;
     }
-    if (header.getType() == GmsHeader.JOIN_REQ && holds(header.getMember())) {
+    if (header.getType() == GmsHeader.JOIN_REQ && holdBack(header.getMember())) {
       return true;
     }
     boolean isReply =
@@ -122,7 +122,7 @@ public final class RelayingGms extends GMS {
   }
 
   /** Returns whether {@code joiner} must wait for its batch, and if so schedules it. */
-  private boolean holds(Address joiner) {
+  private boolean holdBack(Address joiner) {
     MemberId member = JGroupsAddresses.member(joiner).orElse(null);
     long millis =
         member == null || !starved.getAsBoolean()

@@ -341,7 +341,7 @@ final class AbsentNodes {
     all().forEach(reviewProbes);
     end(each -> each.probes.isDead(), Grace.End.HOST_SILENT, out);
     for (InGrace each : all()) {
-      if (each.declarations.ends(anyStalled || isDeclarationOwed(each), nowNanos)) {
+      if (each.declarations.endIfDue(anyStalled || isDeclarationOwed(each), nowNanos)) {
         interrupt(it -> it.equals(each) && isDisputed(each), nowNanos, out);
         each.rejoined.clear();
         revision++;

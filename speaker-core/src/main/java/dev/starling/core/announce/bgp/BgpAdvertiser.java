@@ -177,7 +177,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
             now.draining(),
             // Other routes need no lease, so a lapse must not have them selected again.
             step.hasLease() || !elects,
-            hasQuorum(quorum.hasQuorum() && step.hasLease(), nowNanos),
+            prolongQuorum(quorum.hasQuorum() && step.hasLease(), nowNanos),
             !established.isEmpty());
 
     followFirstSession(nowNanos);
@@ -212,7 +212,11 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
     }
   }
 
-  private boolean hasQuorum(boolean present, long nowNanos) {
+  /**
+   * Starts or ends the grace after a loss of the quorum, and returns whether the quorum still
+   * counts.
+   */
+  private boolean prolongQuorum(boolean present, long nowNanos) {
     if (present || !facts.quorum() || Instants.hasCome(quorumEndNanos, nowNanos)) {
       quorumEndNanos = Instants.NEVER;
       return present;

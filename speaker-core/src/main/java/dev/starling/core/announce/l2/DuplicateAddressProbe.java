@@ -127,7 +127,7 @@ public final class DuplicateAddressProbe {
     onCards = ips;
   }
 
-  /** Returns a counter that grows whenever the result of {@link #admits} may have changed. */
+  /** Returns a counter that grows whenever the result of {@link #requestClaim} may have changed. */
   public long changes() {
     return changes;
   }
@@ -224,7 +224,9 @@ public final class DuplicateAddressProbe {
         .forEach(it -> markAnsweredElsewhere(it, nowNanos));
   }
 
-  /** Begins an election. {@link #end} forgets each IP that was not passed to {@link #admits}. */
+  /**
+   * Begins an election. {@link #end} forgets each IP that was not passed to {@link #requestClaim}.
+   */
   public void begin() {
     election++;
     newlyWanted = 0;
@@ -262,12 +264,12 @@ public final class DuplicateAddressProbe {
   }
 
   /**
-   * Whether the probes allow a claim of an IP that the election gives to this speaker. Starts to
-   * probe an IP that is new.
+   * Registers an IP that the election gives to this speaker, and starts to probe it if it is new.
+   * Returns whether the probes allow a claim.
    *
    * @param claimable whether nothing else delays the claim
    */
-  public boolean admits(
+  public boolean requestClaim(
       ServiceIp ip, ClaimRequest.Previous previous, boolean claimable, long nowNanos) {
     boolean continues = previous != ClaimRequest.Previous.UNKNOWN && claimable;
     DuplicateProbeState check = checks.get(ip);

@@ -299,14 +299,15 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       }
       return;
     }
-    boolean keepsIp = !claim.states() || survivesClaim(claim, link, nowNanos);
+    boolean keepsIp = !claim.states() || contestClaim(claim, link, nowNanos);
     boolean conflict = !byMember || moves.isContested(claim.ip());
     if (keepsIp && conflict && step.hasLease() && !conflicts.yieldsTo(claim.ip(), claim.mac())) {
       defend(claim, nowNanos, out);
     }
   }
 
-  private boolean survivesClaim(Event.ForeignClaim claim, LinkState link, long nowNanos) {
+  /** Tells the probes of another host's claim, and returns whether this node keeps the IP. */
+  private boolean contestClaim(Event.ForeignClaim claim, LinkState link, long nowNanos) {
     boolean lower = link.mac() != null && claim.mac().compareTo(link.mac()) < 0;
     lastClaim = claim;
     boolean member = members.memberWithMac(claim.mac()) != null;

@@ -305,7 +305,7 @@ public final class SegmentCheck implements ForeignOwnerProbe {
       }
     }
     boolean claimable = request.claimable() && !waiting.containsKey(ip);
-    probe.admits(ip, request.previous(), claimable, listeningNanos);
+    probe.requestClaim(ip, request.previous(), claimable, listeningNanos);
   }
 
   private boolean isServedByPeer(ServiceIp ip) {

@@ -9,7 +9,7 @@ final class NetworkHint {
   private boolean refuted;
 
   /** Takes the condition, and returns whether it is new. The caller then begins the trials. */
-  boolean begins(boolean now) {
+  boolean take(boolean now) {
     boolean begins = now && !present;
     present = now;
     refuted |= begins;

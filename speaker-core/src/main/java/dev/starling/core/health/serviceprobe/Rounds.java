@@ -368,8 +368,11 @@ final class Rounds {
     }
   }
 
-  /** Returns whether a network policy explains a comparison on Kubernetes, and no client fails. */
-  private boolean excuses(ServicePort port, Observation seen, long nowNanos) {
+  /**
+   * Records the observation, and returns whether a network policy explains a comparison on
+   * Kubernetes, and no client fails.
+   */
+  private boolean tryExcuse(ServicePort port, Observation seen, long nowNanos) {
     network.observe(port, seen);
     if (!seen.isExplainedByPolicy(target(port))) {
       verdicts.excused.remove(port);
@@ -386,7 +389,7 @@ final class Rounds {
 
   private void compare(
       ServicePort port, @Nullable Observation seen, ServiceProbeRound round, long nowNanos) {
-    if (kubernetes && seen != null && excuses(port, seen, nowNanos)) {
+    if (kubernetes && seen != null && tryExcuse(port, seen, nowNanos)) {
       verdicts.excuse(port, nowNanos);
       return;
     }

@@ -179,7 +179,8 @@ public final class ServiceProbes implements RoutinePart {
       prove(_ -> true, nowNanos);
       rounds.askProxy(nowNanos);
     }
-    if (hint.begins(rank.isNetworkUnavailable()) && start == Start.OVER) {
+    boolean hintIsNew = hint.take(rank.isNetworkUnavailable());
+    if (hintIsNew && start == Start.OVER) {
       prove(served, nowNanos);
     }
     followReturns(nowNanos);

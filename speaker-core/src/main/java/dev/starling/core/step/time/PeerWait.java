@@ -26,11 +26,11 @@ public final class PeerWait {
   }
 
   /**
-   * Returns true once, when the wait ends.
+   * Ends the wait if its time has come, and returns whether this call ended it.
    *
    * @param owed whether a member has yet to reply
    */
-  public boolean ends(boolean owed, long nowNanos) {
+  public boolean endIfDue(boolean owed, long nowNanos) {
     repliedNanos = owed ? Instants.NEVER : Instants.earlier(repliedNanos, nowNanos);
     boolean ends = Instants.hasCome(deadlineNanos(), nowNanos);
     limitNanos = ends ? Instants.NEVER : limitNanos;

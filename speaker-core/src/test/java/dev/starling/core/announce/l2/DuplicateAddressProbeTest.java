@@ -72,7 +72,7 @@ class DuplicateAddressProbeTest {
             .toList();
     wire.trustSample();
     wire.begin();
-    ips.forEach(ip -> wire.admits(ip, Previous.UNKNOWN, true, nowNanos));
+    ips.forEach(ip -> wire.requestClaim(ip, Previous.UNKNOWN, true, nowNanos));
     wire.end();
     runMillis(5);
     if (answered) {
@@ -167,7 +167,7 @@ class DuplicateAddressProbeTest {
       DuplicateAddressProbe one =
           new DuplicateAddressProbe(seed, new ListeningClock(), Delays.PROBE_GAP_NANOS);
       one.begin();
-      one.admits(IP, Previous.OWN, true, 0);
+      one.requestClaim(IP, Previous.OWN, true, 0);
       one.end();
       one.heard(IP, LOWER, 0);
       waited[seed] = one.deadlineNanos();
@@ -185,13 +185,13 @@ class DuplicateAddressProbeTest {
       claimed.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
     }
     wire.begin();
-    claimed.forEach(ip -> wire.admits(ip, Previous.OWN, true, nowNanos));
+    claimed.forEach(ip -> wire.requestClaim(ip, Previous.OWN, true, nowNanos));
     wire.end();
     runMillis(130);
     asked.clear();
     wire.begin();
-    claimed.forEach(ip -> wire.admits(ip, Previous.OWN, true, nowNanos));
-    wire.admits(IP, Previous.UNKNOWN, true, nowNanos);
+    claimed.forEach(ip -> wire.requestClaim(ip, Previous.OWN, true, nowNanos));
+    wire.requestClaim(IP, Previous.UNKNOWN, true, nowNanos);
     wire.end();
     runMillis(1);
     assertThat(asked).contains(IP);
@@ -203,12 +203,12 @@ class DuplicateAddressProbeTest {
     wire.begin();
     for (int i = 0; i < 1500; i++) {
       ips.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
-      wire.admits(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
+      wire.requestClaim(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
     }
     wire.end();
     runMillis(2_000);
     wire.begin();
-    assertThat(ips).allMatch(ip -> wire.admits(ip, Previous.UNKNOWN, true, nowNanos));
+    assertThat(ips).allMatch(ip -> wire.requestClaim(ip, Previous.UNKNOWN, true, nowNanos));
     wire.end();
     // 500 at once, and the others within a second.
     assertThat(wire.changes())
@@ -304,7 +304,7 @@ class DuplicateAddressProbeTest {
     wire.begin();
     for (int i = 0; i < 1000; i++) {
       ips.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
-      wire.admits(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
+      wire.requestClaim(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
     }
     wire.end();
     look();
@@ -313,7 +313,7 @@ class DuplicateAddressProbeTest {
     assertThat(asked).containsExactlyElementsOf(ips);
     runMillis(30);
     wire.begin();
-    assertThat(ips).allMatch(ip -> wire.admits(ip, Previous.UNKNOWN, true, nowNanos));
+    assertThat(ips).allMatch(ip -> wire.requestClaim(ip, Previous.UNKNOWN, true, nowNanos));
     wire.end();
   }
 
@@ -358,7 +358,7 @@ class DuplicateAddressProbeTest {
 
   private boolean pass(ServiceIp ip, Previous past, boolean claimable) {
     wire.begin();
-    boolean admitted = wire.admits(ip, past, claimable, nowNanos);
+    boolean admitted = wire.requestClaim(ip, past, claimable, nowNanos);
     wire.end();
     return admitted;
   }

@@ -102,7 +102,7 @@ class LargeOwnersTest {
   private void seek(int count) {
     for (int i = 0; i < count; i++) {
       ips.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
-      probe.admits(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
+      probe.requestClaim(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
     }
   }
 
