@@ -540,6 +540,8 @@ final class ModuleRulesTest {
                               .flatMap(block -> block.getCaughtThrowables().stream())
                               .noneMatch(caught -> caught.isEquivalentTo(JacksonException.class))));
 
+  @ArchTest static final ArchRule A_QUESTION_SETS_NO_FIELD = QuestionRule.create();
+
   private ModuleRulesTest() {}
 
   private static ArchRule pure(String of, String... allowed) {

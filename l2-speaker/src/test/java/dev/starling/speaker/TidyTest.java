@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LineMap;
+import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.NewClassTree;
+import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
@@ -94,24 +97,15 @@ class TidyTest {
 
   @Test
   void methodsAreShort() throws IOException {
-    JavaCompiler compiler = Objects.requireNonNull(ToolProvider.getSystemJavaCompiler());
-    List<String> faults = new ArrayList<>();
-    try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-      JavacTask task =
-          (JavacTask)
-              compiler.getTask(
-                  null,
-                  files,
-                  diagnostic -> {},
-                  List.of("-proc:none"),
-                  null,
-                  files.getJavaFileObjectsFromPaths(sources()));
-      SourcePositions positions = Trees.instance(task).getSourcePositions();
-      for (CompilationUnitTree unit : task.parse()) {
-        new MethodLengths(unit, positions, faults).scan(unit, null);
-      }
-    }
-    assertThat(faults).isEmpty();
+    assertThat(scan(sources(), MethodLengths::new)).isEmpty();
+  }
+
+  /** In {@code new Mandate(orders, true, false)}, a reader cannot tell which flag is which. */
+  @Test
+  void noCallOfTheProductHasTwoBareFlags() throws IOException {
+    assertThat(scan(shippedSources(), BareFlags::new))
+        .as("use a named constant or factory, or write /* name= */ before each flag")
+        .isEmpty();
   }
 
   /** If two modules share a package, one of them describes it. */
@@ -130,11 +124,10 @@ class TidyTest {
                 assertThat(files).as(name).anyMatch(file -> file.endsWith("package-info.java")));
   }
 
-  /** A reader who looks a class up by its name must find only one. The lab is not shipped. */
+  /** A reader who looks a class up by its name must find only one. */
   @Test
   void noTwoClassesOfTheProductShareAName() throws IOException {
-    assertThat(sources())
-        .filteredOn(file -> file.toString().matches("(?!.*/chaos-tests/).*/src/main/.*"))
+    assertThat(shippedSources())
         .map(file -> file.getFileName().toString())
         .filteredOn(name -> !name.equals("package-info.java"))
         .doesNotHaveDuplicates();
@@ -160,6 +153,35 @@ class TidyTest {
         });
   }
 
+  /** Parses the files, and returns the faults that a scanner finds in each. */
+  private static List<String> scan(List<Path> sources, ScannerFactory scanners) throws IOException {
+    JavaCompiler compiler = Objects.requireNonNull(ToolProvider.getSystemJavaCompiler());
+    List<String> faults = new ArrayList<>();
+    try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
+      JavacTask task =
+          (JavacTask)
+              compiler.getTask(
+                  null,
+                  files,
+                  diagnostic -> {},
+                  List.of("-proc:none"),
+                  null,
+                  files.getJavaFileObjectsFromPaths(sources));
+      SourcePositions positions = Trees.instance(task).getSourcePositions();
+      for (CompilationUnitTree unit : task.parse()) {
+        scanners.create(unit, positions, faults).scan(unit, null);
+      }
+    }
+    return faults;
+  }
+
+  /** The lab is not shipped. */
+  private static List<Path> shippedSources() throws IOException {
+    return sources().stream()
+        .filter(file -> file.toString().matches("(?!.*/chaos-tests/).*/src/main/.*"))
+        .toList();
+  }
+
   private static List<Path> sources() throws IOException {
     Path root = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(root.resolve("l2-speaker"))) {
@@ -177,6 +199,67 @@ class TidyTest {
     }
     assertThat(sources).hasSizeGreaterThan(100);
     return sources;
+  }
+
+  private interface ScannerFactory {
+    TreeScanner<@Nullable Void, @Nullable Void> create(
+        CompilationUnitTree unit, SourcePositions positions, List<String> faults)
+        throws IOException;
+  }
+
+  private static final class BareFlags extends TreeScanner<@Nullable Void, @Nullable Void> {
+    /** The booleans of these calls are values, and not flags. */
+    private static final Pattern TAKES_VALUES =
+        Pattern.compile("(?s)(.*\\.)?(compareAndSet|(List|Set|Map|Stream)\\.of|Arrays\\.asList)");
+
+    private final CompilationUnitTree unit;
+    private final SourcePositions positions;
+    private final List<String> faults;
+    private final String text;
+
+    private BareFlags(CompilationUnitTree unit, SourcePositions positions, List<String> faults)
+        throws IOException {
+      this.unit = unit;
+      this.positions = positions;
+      this.faults = faults;
+      text = unit.getSourceFile().getCharContent(true).toString();
+    }
+
+    @Override
+    public @Nullable Void visitMethodInvocation(MethodInvocationTree call, @Nullable Void unused) {
+      if (isRow(call.getArguments())
+          && !TAKES_VALUES.matcher(call.getMethodSelect().toString()).matches()) {
+        report(call.getArguments());
+      }
+      return super.visitMethodInvocation(call, null);
+    }
+
+    /** An enum constant with arguments is such a call too. */
+    @Override
+    public @Nullable Void visitNewClass(NewClassTree call, @Nullable Void unused) {
+      if (isRow(call.getArguments())) {
+        report(call.getArguments());
+      }
+      return super.visitNewClass(call, null);
+    }
+
+    private boolean isRow(List<? extends Tree> arguments) {
+      return arguments.stream().filter(this::isBareFlag).count() > 1;
+    }
+
+    private boolean isBareFlag(Tree argument) {
+      return argument.getKind() == Tree.Kind.BOOLEAN_LITERAL
+          && !text.substring(0, start(argument)).stripTrailing().endsWith("= */");
+    }
+
+    private void report(List<? extends Tree> arguments) {
+      long line = unit.getLineMap().getLineNumber(start(arguments.getFirst()));
+      faults.add(unit.getSourceFile().getName() + ":" + line);
+    }
+
+    private int start(Tree tree) {
+      return (int) positions.getStartPosition(unit, tree);
+    }
   }
 
   private static final class MethodLengths extends TreeScanner<@Nullable Void, @Nullable Void> {
