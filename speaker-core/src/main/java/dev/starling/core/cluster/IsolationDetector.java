@@ -41,7 +41,7 @@ import java.util.function.Predicate;
  *
  * <p>Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
  * too busy to read a reply. See {@code IsolationDetectorTest}, {@code SurvivorSimTest}, {@code
- * LoneSpeakerSimTest} and the script {@code old-witness-of-a-slow-standby}.
+ * LoneSpeakerSimTest} and {@code LateStandbySimTest}.
  */
 public final class IsolationDetector {
   /** How long a speaker of a pair probes its witness after it has suspected its peer. */

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * <p>A reply counts for 0.35 s, so one or two lost probes change nothing. Suppose that n2's loop is
  * late, and has not sent its probes or read the replies. That is no silence of the witness, and
  * must not make a lone owner release its IPs. So the last reply counts for longer, by up to about a
- * second. See {@code WitnessMonitorTest} and the script {@code lone-slow-owner-wakes-late}.
+ * second. See {@code WitnessMonitorTest}.
  */
 final class WitnessMonitor {
   static final long PROBE_INTERVAL_NANOS = 100_000_000L;

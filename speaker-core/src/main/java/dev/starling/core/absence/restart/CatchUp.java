@@ -11,7 +11,7 @@ import dev.starling.core.step.time.ListeningClock;
  * acknowledgements. Suppose that it starts on a busy host, with seconds of events in its queue. It
  * would end its grace at once, and read the acknowledgements only seconds later, so that its IPs
  * would have no owner meanwhile. It therefore waits for a step without a backlog, but for at most a
- * third of its grace. {@code StarvedStartSimTest} plays such a start.
+ * third of its grace.
  */
 final class CatchUp {
   /** A step without a backlog then shows that the queue is empty. */

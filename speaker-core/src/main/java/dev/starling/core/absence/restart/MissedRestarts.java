@@ -33,8 +33,7 @@ import java.util.stream.Collectors;
  * needs all candidates to agree. Suppose that n1 restarts while n3 is down, and n3 then returns. n3
  * has not seen n1 leave, so the merge ends the grace. Without this class a standby would then claim
  * the IPs, and be promoted in the place of a healthy n1, seconds before n1's speaker is back. The
- * scripts {@code standby-returns-in-a-restart}, {@code merge-ends-a-grace} and {@code
- * two-crashes-and-a-witness} show that.
+ * scripts {@code standby-returns-in-a-restart} and {@code merge-ends-a-grace} show that.
  *
  * <p>So the IPs are <i>reserved</i>: no node claims them, and none answers for them. A speaker that
  * saw n1 leave declares that in its {@link RestartField}, from which n3 learns to wait, and n1's

@@ -296,8 +296,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   }
 
   /**
-   * The observers of a stalled proxy answer in its place, as they do for a stalled owner. The
-   * script {@code stalled-proxy} shows that.
+   * The observers of a stalled proxy answer in its place, as they do for a stalled owner. See
+   * {@code StallSimTest.newClientsOfARestartingNodeAreServedWhileItsProxyIsStalled}.
    */
   private boolean standsIn(Assignment.Proxy proxy, @Nullable ServicePlan service) {
     return silentProxies.contains(proxy.node())

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * failback is not due. n1's speaker then restarts. The new speaker knows nothing of the hold, so
  * the election would give the IP to n2, and the restart would move it after all. The speaker
  * therefore learns its IPs from the restart file that its predecessor wrote, and from the peers
- * that kept them for it, and takes over their holds. See the script {@code holder-restarts}.
+ * that kept them for it, and takes over their holds. See {@code
+ * RestartSimTest.aRollingRestartMovesNoIpAndKeepsTheAddresses}.
  *
  * <p>Until it has settled, its own election names a peer as the owner of those IPs. If that peer
  * restarts just then, this speaker must not grant it a grace for them ({@link #excludeOwnIps});

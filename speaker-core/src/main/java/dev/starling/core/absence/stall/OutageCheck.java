@@ -18,7 +18,7 @@ import java.util.SortedMap;
  * then tells the failure detector, which suspects nobody while the check runs. The first reply of a
  * witness ends the check, so the failover from a dead peer does not wait. Without a reply the check
  * ends after three timeouts. See {@code OutageSimTest.aPauseOfTheSwitchChangesNoView} and the
- * script {@code switch-pause}.
+ * script {@code switch-pause-in-a-stall}.
  *
  * <p>Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
  * busy.

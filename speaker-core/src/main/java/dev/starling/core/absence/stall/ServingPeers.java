@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * host still serves n1's own IPs. Without this class the eviction would move those too, and promote
  * a standby in the place of a healthy primary. So they stay reserved for n1 until its grace would
  * have ended, and the node that is next in line for each goes on answering ARP with n1's MAC
- * address. The scripts {@code two-successors} and {@code failed-check-beside-a-stall} show that.
+ * address. The script {@code two-successors} shows that.
  *
  * <p>The answers end early if n1's host stops answering, n1 returns, or another host announces the
  * IP.
