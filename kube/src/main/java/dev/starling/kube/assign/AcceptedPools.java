@@ -6,7 +6,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The outcome of the speaker's review of the IPAddressPools.
+ * The outcome of the speaker's review of the IPAddressPools, for the allocator.
+ *
+ * <p>An operator edits a pool, and the speakers refuse the edit and keep the pool's previous form.
+ * The allocator watches the pools itself, and would assign from the edited one: a Service could get
+ * an IP that no speaker announces. So the allocator uses {@code inForce}. The review and the
+ * allocator's watch see an edit at different times, and {@code written} tells whether both have
+ * seen the same pools.
  *
  * @param written the pools that it reviewed
  * @param inForce the same pools without the refused changes

@@ -9,7 +9,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admission policy that confines the speakers to the allowed ranges.
+ * Recognises a refusal by the admission policy that confines the speakers to the allowed IP ranges,
+ * and explains it.
+ *
+ * <p>The policy reads its ranges from a ClusterRole, and not from the pools. So after an operator
+ * has added a pool, the API server refuses each of its IPs, and the Services stay pending. The
+ * server's own message names only the policy. This class replaces it with the command that allows
+ * the pool, which {@code AddressPolicyTest} checks.
  *
  * @param prefix the common start of the names of the policy and its ClusterRole, which the chart
  *     may change

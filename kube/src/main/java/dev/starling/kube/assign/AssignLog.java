@@ -9,7 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Logs assignments, withdrawals, and why the allocator waits. For one thread. */
+/**
+ * Logs each IP that this speaker gives to a Service or takes away, and why the allocator waits. For
+ * one thread.
+ *
+ * <p>A Service's status shows only its present IPs, and Events expire, so these lines are the
+ * operator's record of who had an IP and when. The allocator publishes its status in each turn;
+ * this class logs only a change of the role or of the reason to wait, or the log would be flooded.
+ * A wait that is normal at the start is no warning. {@code AssignLogTest} checks the fields.
+ */
 final class AssignLog {
   private static final Logger LOG = LoggerFactory.getLogger(Assigner.class);
 

@@ -5,7 +5,9 @@ import dev.starling.kube.client.KubeTimes;
 import java.util.List;
 
 /**
- * The settings of an {@link Assigner} that do not change while it runs.
+ * The settings of an {@link Assigner} that do not change while it runs. They tell its watches and
+ * requests where the pools and claims are, and which Services are Starling's to serve. A
+ * <i>claim</i> is the Lease that reserves an IP for its Services.
  *
  * @param namespace of the speakers, and of the claims
  * @param metallbNamespace of the IPAddressPools

@@ -28,8 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one speaker's {@link Allocator} on a thread of its own. It watches only while it has a role.
- * No method blocks.
+ * Runs one speaker's {@link Allocator}, which gives IPs to Services, on a thread of its own. No
+ * method blocks.
+ *
+ * <p>The allocator is pure. In each turn this class passes it the news of the {@link Watches} and
+ * the replies of the {@link OpenCalls}, starts the requests that it returns, and sleeps until there
+ * is more. Without it, no Service would get an IP.
+ *
+ * <p>Suppose that n1 is the leader, and n2 the next oldest member. n2 is then the <i>standby</i>,
+ * and keeps its watches open so that it can step in when n1 dies. n3 has no role and watches
+ * nothing, or each node of a large cluster would cache all Services a second time ({@code
+ * AssignerIT#aStandbyStepsInAndASpeakerWithoutARoleWatchesNothing}).
+ *
+ * <p>An exception restarts the allocator after 5 s, and leaves the speaker running. Otherwise an
+ * object that triggers a bug would end one leader after the other, and move their IPs.
  */
 public final class Assigner implements AutoCloseable {
   static final String LOADING = "the allocator is listing the cluster's objects";
@@ -234,9 +246,14 @@ public final class Assigner implements AutoCloseable {
       }
       AllocatorStatus own = allocator.status();
       boolean acts = open != null && own.waitingFor().isEmpty();
-      String waitingFor = acts ? calls.missingRight(now) : own.waitingFor();
+      if (acts) {
+        calls.forgetOldRefusals(now);
+      }
+      String waitingFor = acts ? calls.missingRight() : own.waitingFor();
       publish(total(own), waitingFor, open != null && open.waitsForMetallb());
-      return waitNanos(open != null && facts != null, acts && !waitingFor.isEmpty());
+      boolean readsGateways = open != null && facts != null;
+      boolean refused = acts && !waitingFor.isEmpty();
+      return waitNanos(readsGateways, refused);
     }
 
     private long waitNanos(boolean readsGateways, boolean refused) {
@@ -264,6 +281,10 @@ public final class Assigner implements AutoCloseable {
       }
     }
 
+    /**
+     * Tells the allocator which addresses no Service may get, such as the nodes' own and this
+     * node's gateways. Nothing signals a change of the gateways, so they are read every 10 s.
+     */
     private void collectReserved(ClusterFacts facts, List<AllocatorInput> inputs) {
       long now = System.nanoTime();
       if (facts.equals(reservedFor) && now - reservedNanos < GATEWAYS_NANOS) {

@@ -21,8 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running watch of one kind, with its objects and the changes that the allocator's thread has not
- * taken yet. That thread holds the shared lock while it takes them.
+ * The allocator's watch of one kind of object, such as Services. It keeps the objects, and the
+ * changes that the allocator's thread has not taken yet. That thread holds the shared lock while it
+ * takes them.
+ *
+ * <p>The allocator works on single changes, so that one new Service does not make it read
+ * thousands. After a list, or if more than 2,000 changes are waiting, it gets all objects instead.
+ *
+ * <p>The watch also knows when it cannot be trusted. Suppose that a Service does not fit into the
+ * cache. Its IP would look unused, and the allocator would decide on a false picture. So {@link
+ * #problem} reports a watch that fails, has not listed yet, or has left an object out, and the
+ * allocator is suspended until a complete list. {@code KindWatchTest} shows both.
  */
 final class KindWatch<T> implements ObjectSink<T> {
   /** Beyond this many changes, taking all objects is cheaper. */

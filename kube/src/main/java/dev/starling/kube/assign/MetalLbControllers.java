@@ -12,8 +12,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds out whether MetalLB's controller runs. The speakers may read only the Pods of their own
- * namespace, unless they get more rights. Elsewhere the endpoints of its webhook reveal it.
+ * Finds out whether MetalLB's controller runs, so that Starling assigns no IP meanwhile.
+ *
+ * <p>During a migration both are installed. The controller knows nothing of the Leases with which
+ * Starling reserves IPs, so the two could give one IP to different Services, or keep overwriting
+ * each other's choice. Starling therefore waits until the controller's Pod is gone ({@code
+ * AssignerIT#nothingIsAssignedUntilTheControllerOfMetalLbHasGone}).
+ *
+ * <p>The speakers may read only the Pods of their own namespace, unless they get more rights.
+ * Elsewhere the endpoints of its webhook reveal the controller ({@code
+ * AssignerIT#theEndpointsOfItsWebhookRevealAControllerInAnotherNamespace}). Only a few trusted
+ * namespaces count, or any tenant could stop the assignment with a Pod that has MetalLB's labels
+ * ({@code AssignerIT#aTenantsPodWithTheLabelsOfMetalLbPausesNothing}).
  */
 final class MetalLbControllers {
   private static final String SLICES = "/apis/discovery.k8s.io/v1/endpointslices";
@@ -51,6 +61,7 @@ final class MetalLbControllers {
             KubeResource.labelled("endpointslices", SLICES, WEBHOOK, SliceReader.withUnready()));
   }
 
+  /** Takes the watches' news, opens or closes the watches of Pods, and returns the result. */
   State follow() {
     var _ = webhooks.takeNews();
     boolean news = watchPodsOf(namespaces());

@@ -22,8 +22,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the allocator's calls, each on a thread of its own, and observes their replies for the log
- * and the status. For one thread.
+ * Runs the allocator's requests, each on a thread of its own, and hands their replies back to the
+ * allocator's thread. For one thread.
+ *
+ * <p>A request can block for seconds. If the allocator's thread sent it, one slow request or probe
+ * would hold up every other Service.
+ *
+ * <p>This class also reads the replies on their way. It logs each IP that was assigned or
+ * withdrawn, and remembers a refusal for lack of a right. The allocator itself only retries, so
+ * without that the status would show a working leader while no Service gets an IP ({@code
+ * AssignerIT#aRefusedWriteShowsInTheStatusUntilOneSucceeds}).
  */
 final class OpenCalls {
   private static final int RECENT_MAX = 64;
@@ -116,11 +124,15 @@ final class OpenCalls {
     }
   }
 
-  /** Returns a recent refusal that stops assigning for lack of a right; empty if there is none. */
-  String missingRight(long nowNanos) {
+  /** Forgets the refusals of requests that the allocator has stopped repeating. */
+  void forgetOldRefusals(long nowNanos) {
     refusals
         .values()
         .removeIf(refusal -> refusal.stops && nowNanos - refusal.nanos > REFUSAL_NANOS);
+  }
+
+  /** Returns a recent refusal that stops assigning for lack of a right; empty if there is none. */
+  String missingRight() {
     return refusals.values().stream()
         .filter(Refusal::stops)
         .map(Refusal::why)

@@ -22,8 +22,18 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
 /**
- * Finds out whether kube-vip and Cilium still serve Services. The watches for each open with the
- * first Service that has its mark, so that other clusters pay nothing.
+ * Finds out whether kube-vip and Cilium still serve Services, so that Starling adopts theirs only
+ * after they have gone.
+ *
+ * <p>A Service has an IP from kube-vip, and an annotation or other <i>mark</i> that says so. While
+ * kube-vip runs, two programs would overwrite each other's status if the allocator took that
+ * Service. Once kube-vip is gone, the mark remains, and nobody would serve the Service if the
+ * allocator went on leaving it alone. So this class looks for kube-vip's Pods and Cilium's pools,
+ * and tells the allocator. A watch that fails counts as a sign of life.
+ *
+ * <p>The watches for each open with the first Service that has its mark, so that other clusters pay
+ * nothing. {@code AssignerIT#kubeVipsServicesAreAdoptedAndReleasedOnceItIsGone} and {@code
+ * AssignerIT#ciliumsServicesAreAdoptedOnceItHasNoPool} show it.
  */
 final class OtherBalancers {
   private static final List<String> KUBE_VIP_SELECTORS =
@@ -84,6 +94,8 @@ final class OtherBalancers {
     Map<Origin, String> others = new EnumMap<>(Origin.class);
     watches.forEach(
         (origin, all) -> {
+          // Only the objects matter, so the changes are discarded.
+          all.forEach(KindWatch::takeNews);
           List<String> signs = all.stream().map(watch -> signOfLife(origin, watch)).toList();
           if (!signs.contains(Assigner.LOADING)) {
             others.put(origin, signs.stream().filter(it -> !it.isEmpty()).findFirst().orElse(""));
@@ -98,7 +110,6 @@ final class OtherBalancers {
 
   /** Returns evidence that the load balancer runs, or an empty string. A failing watch counts. */
   private String signOfLife(Origin origin, KindWatch<ObjectName> watch) {
-    watch.takeNews();
     if (origin == Origin.KUBE_VIP && watch.isForbidden()) {
       // Only a migration needs the right. An earlier adoption shows that kube-vip has gone.
       return awaitsAdoption

@@ -43,7 +43,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Sends the allocator's requests to the API server, each once. Thread-safe. */
+/**
+ * Turns each request of the pure allocator into HTTP, and the answer into a {@link Reply}. It sends
+ * a request once; the allocator decides on retries. Thread-safe.
+ *
+ * <p>Suppose that the leader n1 picks an IP and pauses, while the next leader n2 gives that IP to
+ * another Service. Each IP therefore has a <i>claim</i>, a Lease that a speaker must update before
+ * it writes a Service, and each such write is conditional on the version that the speaker has read.
+ * The API server refuses n1's late write, and this class reports that as a conflict ({@code
+ * AssignerIT#theServerEnforcesTheConditionsOfEachWrite}).
+ *
+ * <p>The allocator acts on these replies, so a doubtful answer must be a failure. A proxy's 404 is
+ * not "the Service is gone", and a list with an unreadable object is not a shorter list. Either
+ * could make an IP in use look free.
+ */
 final class RequestSender {
   private static final long REQUEST_MILLIS = 10_000;
   private static final long LIST_MILLIS = 30_000;
@@ -189,14 +202,14 @@ final class RequestSender {
       List<PoolSpec> objects = inForce.apply(list(pools()));
       if (!objects.isEmpty()) {
         write(ApiRequests.get(options.metallbPath("l2advertisements") + "?limit=1"));
-        return PoolValidator.validate(objects, false);
+        return PoolValidator.validate(objects, /* fromSettings= */ false);
       }
     } catch (ApiRefusedException e) {
       if (e.status().code() != ApiStatus.NOT_FOUND) {
         throw e;
       }
     }
-    return PoolValidator.validate(settingsPools.get(), true);
+    return PoolValidator.validate(settingsPools.get(), /* fromSettings= */ true);
   }
 
   private SortedMap<String, String> readLabels(String namespace) throws IOException {

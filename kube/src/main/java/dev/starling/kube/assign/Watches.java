@@ -21,8 +21,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of a leader or standby. Their events become the allocator's inputs, and the allocator
- * is suspended while any cache is incomplete.
+ * The watches of a speaker that assigns IPs or stands by to do so: Services, pools, namespaces, and
+ * signs of other load balancers. Their events become the allocator's inputs, in an order that is
+ * safe to act on.
+ *
+ * <p><b>Incomplete knowledge.</b> n2 has just become the leader, and has listed the Services but
+ * not the pools. Each Service's IP would seem to be in no pool. So the allocator is suspended while
+ * any watch is incomplete or failing, and gets all Services anew when it resumes.
+ *
+ * <p><b>MetalLB's controller.</b> The allocator is also suspended while that runs. Afterwards the
+ * Services are listed afresh, because a lagging watch could lack the controller's last assignment,
+ * and that IP would be given twice ({@code
+ * AssignerIT#nothingIsAssignedUntilTheControllerOfMetalLbHasGone}).
+ *
+ * <p><b>A new pool.</b> An operator applies a pool, and then a Service that wants it. The pool
+ * counts only after the speaker has reviewed it. News of Services waits for that review, or the
+ * Service would be judged by the old pools.
  */
 final class Watches {
   private static final long SERVICES_BYTES = HeapLimits.of64(9);
@@ -175,7 +189,9 @@ final class Watches {
       reviewPending = false;
       if (!settings.equals(settingsPoolsSent)) {
         settingsPoolsSent = settings;
-        inputs.add(new AllocatorInput.PoolsChanged(PoolValidator.validate(settings, true)));
+        inputs.add(
+            new AllocatorInput.PoolsChanged(
+                PoolValidator.validate(settings, /* fromSettings= */ true)));
       }
       return "";
     }
@@ -189,13 +205,16 @@ final class Watches {
     AcceptedPools accepted = cluster.accepted();
     if (accepted == null) {
       if (news) {
-        inputs.add(new AllocatorInput.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
+        inputs.add(
+            new AllocatorInput.PoolsChanged(
+                PoolValidator.validate(pools.objects(), /* fromSettings= */ false)));
       }
     } else if (news || !accepted.equals(acceptedSent)) {
       reviewPending = !accepted.covers(pools.objects());
       if (acceptedSent == null || !accepted.inForce().equals(acceptedSent.inForce())) {
         inputs.add(
-            new AllocatorInput.PoolsChanged(PoolValidator.validate(accepted.inForce(), false)));
+            new AllocatorInput.PoolsChanged(
+                PoolValidator.validate(accepted.inForce(), /* fromSettings= */ false)));
       }
       acceptedSent = accepted;
     }

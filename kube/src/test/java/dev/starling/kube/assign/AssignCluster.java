@@ -88,7 +88,7 @@ final class AssignCluster {
   }
 
   static AssignOptions options(String node) {
-    return new AssignOptions(node, HOME, HOME, List.of(""), true, TIMES);
+    return new AssignOptions(node, HOME, HOME, List.of(""), /* events= */ true, TIMES);
   }
 
   RequestSender sender(ApiConnection api) {

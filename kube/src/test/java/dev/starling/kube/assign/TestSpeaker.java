@@ -57,7 +57,12 @@ final class TestSpeaker implements AutoCloseable {
         new Assigner(
             api,
             new AssignOptions(
-                "n1", AssignCluster.HOME, AssignCluster.HOME, List.of(""), true, times),
+                "n1",
+                AssignCluster.HOME,
+                AssignCluster.HOME,
+                List.of(""),
+                /* events= */ true,
+                times),
             source::kindsOfSnapshot,
             () -> new NodeNetwork(Set.of(ServiceIp.of(GATEWAY)), Set.of()),
             null,

@@ -145,7 +145,13 @@ class MetalLbDifferentialIT {
     var api = open(new ApiConnection(new KubeAccess.Kubeconfig(plane.kubeconfig()), times));
     var options =
         new AssignOptions(
-            "n1", home, home, List.of(managedClass), true, times, /* remembering= */ false);
+            "n1",
+            home,
+            home,
+            List.of(managedClass),
+            /* events= */ true,
+            times,
+            /* remembering= */ false);
     var settings = new KubeSettings(home, home, "app=none", new TreeSet<>(), times);
     var started = new CompletableFuture<Assigner>();
     Consumer<Snapshot> feed = snapshot -> started.join().setCluster(ClusterFacts.of(snapshot));
