@@ -21,9 +21,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Asks a host's kernel once in each round of 0.1 s: by ARP or neighbour solicitation where the host
- * is on a captured link, and by TCP to the kubelet's port. It stops at the first answer.
- * Thread-safe.
+ * Finds out whether another node's host is alive, without the help of its speaker. Thread-safe.
+ *
+ * <p>n3's speaker has fallen silent. It may have crashed or be restarting, and then n3's Pods serve
+ * as before. Or n3 has lost power, and its Pods are gone. Missing heartbeats cannot tell the two
+ * apart, so without this probe each restart of a speaker would take traffic from healthy Pods. The
+ * avoidance of dead Pods and the marks both use it.
+ *
+ * <p>It asks the host's kernel once in each round of 0.1 s: by ARP or neighbour solicitation where
+ * the host is on a captured link, and by TCP to the kubelet's port. It stops at the first answer,
+ * and a refused connection is one. The result also says which ways were really tried, because a
+ * request that could not be sent proves no silence. {@code DeadNodeProberTest} has the cases.
  */
 public final class DeadNodeProber {
   /** A kubelet on another port is no obstacle, because a refusal is an answer too. */

@@ -10,7 +10,16 @@ import java.util.Set;
 
 /**
  * Holds back the new Pods of a node that has booted or joined, until the Pod network has reached
- * the node. A kubelet probes its Pods locally, so it reports them as ready before a tunnel is up.
+ * that node.
+ *
+ * <p>n3 boots, and its Pods start at new addresses. n3's kubelet probes them locally, so it reports
+ * them as ready before the network plugin has its tunnel to n1. kube-proxy on n1 would send them
+ * requests at once, and those would be lost. So n1 avoids n3's new Pods until one of them accepts a
+ * probe from n1. That releases all Pods of the same address family, since they share the tunnel.
+ *
+ * <p>A network policy may drop every probe, so the wait also ends a minute after the first Pod
+ * appears, or 20 s on a node that has just joined. {@code
+ * AvoidanceSimTest#newPodsWaitForThePodNetworkAfterABootADrainOrAJoin} shows it.
  */
 final class Arrival {
   /** The plugin's files survive a boot, so Pods may start long before its agent. */
@@ -43,6 +52,7 @@ final class Arrival {
     postpone(nowNanos);
   }
 
+  /** Starts the wait's time limit anew. */
   void postpone(long nowNanos) {
     deadline.start(nowNanos, hasPods ? holdMillis : WATCH_MILLIS);
   }

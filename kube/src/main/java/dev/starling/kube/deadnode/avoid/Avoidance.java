@@ -19,8 +19,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides which Pods this node's flows avoid. Steering is cheap, so it begins early and ends late.
- * Not thread-safe.
+ * Decides which Pods this node's flows avoid, and returns that as {@link Rules} for the kernel. Not
+ * thread-safe.
+ *
+ * <p>n3 loses power. Kubernetes lists its Pods as ready for another 50 s, or forever without a
+ * control plane. kube-proxy on n1 would go on sending them their share of the requests, however
+ * fast the service IP has moved. So n1 makes kube-proxy pick other Pods. {@link SilentHosts} says
+ * which hosts are silent, a {@link NodePods} for each node says which of its Pods are in doubt, and
+ * {@link AvoidedPods} leaves out those that a Service cannot do without. This class gives them the
+ * EndpointSlices, paces the probes of Pods, and combines their answers.
+ *
+ * <p>Steering new flows is cheap, so it begins early and ends late. Ending open flows needs a
+ * longer silence, and never hits a Service's last Pod. Direct connections, as from an ingress
+ * controller, bypass kube-proxy, and are helped by a <i>mark</i>, which sets the Pod to not ready.
+ * If marks cover such Pods but no API server can take one, this node refuses those connections, so
+ * that they fail at once and do not hang.
+ *
+ * <p>{@code AvoidanceSimTest} has the cases, such as {@code
+ * aWholeOutageFailsRequestsOnlyAtItsStart}.
  */
 public final class Avoidance {
   private static final ObjectName API_SERVERS = new ObjectName("default", "kubernetes");
@@ -97,7 +113,10 @@ public final class Avoidance {
   private long pauseMillis = PROBE_MILLIS;
   private boolean apiSilent;
 
-  /** Goes on avoiding what this node's previous speaker did. */
+  /**
+   * Goes on avoiding what this node's previous speaker did. Otherwise a restart while a node is
+   * dead would send requests to its Pods again, until this speaker has found that out for itself.
+   */
   public void inherit(Set<ServiceIp> pods) {
     inherited.addAll(pods);
     inherits = true;
@@ -124,7 +143,7 @@ public final class Avoidance {
     pauseMillis = Math.max(PROBE_MILLIS, 10 * (members + 1) * Math.max(1, nodes.size() - members));
     if (changed || !reading.isRunning(nowNanos)) {
       List<CountedSlice> all = slices.get();
-      long endpoints = read(all, addresses, nowNanos);
+      long endpoints = distributePods(all, addresses, nowNanos);
       rules = decide(cluster, all, addresses, nowNanos);
       boolean calm = rules.avoided.isEmpty() && stages.isEmpty();
       long millis = calm ? REST_MILLIS + POD_MILLIS * endpoints : TROUBLE_MILLIS;
@@ -137,7 +156,7 @@ public final class Avoidance {
   }
 
   /** Hands each node its Pods, and returns the number of endpoints. */
-  private long read(
+  private long distributePods(
       List<CountedSlice> slices, Map<String, List<ServiceIp>> addresses, long nowNanos) {
     Map<ServiceIp, String> names = new HashMap<>();
     addresses.forEach((node, all) -> all.forEach(it -> names.put(it, node)));
@@ -228,8 +247,10 @@ public final class Avoidance {
     return Objects.requireNonNull(nodes.get(node));
   }
 
-  /** Returns the probe of a Pod that is due, if any. Its result goes to {@link #probed}. */
-  public Optional<PodProbe> nextProbe(long nowNanos) {
+  /**
+   * Starts the probe of a Pod that is due, if any. The caller sends it, and calls {@link #probed}.
+   */
+  public Optional<PodProbe> startProbe(long nowNanos) {
     Optional<String> due =
         nodes.keySet().stream()
             .filter(it -> !gap.isRunning(nowNanos) && podsOf(it).restMillis(nowNanos) == 0)
@@ -238,7 +259,7 @@ public final class Avoidance {
         name -> {
           gap.start(nowNanos, GAP_MILLIS);
           nodes.putLast(name, podsOf(name));
-          return podsOf(name).probe(pauseMillis, nowNanos);
+          return podsOf(name).startProbe(pauseMillis, nowNanos);
         });
   }
 

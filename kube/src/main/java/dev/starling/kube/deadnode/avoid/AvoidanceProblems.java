@@ -8,7 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells the operator whose Pods this node avoids, and what keeps it from avoiding any. */
+/**
+ * Tells the operator whose Pods this node avoids, and what keeps it from avoiding any. To avoid a
+ * Pod is to make kube-proxy pick another, while the Pod's node seems dead.
+ *
+ * <p>Avoidance does nothing until a node dies. A missing capability, a host that answers no probe,
+ * or a firewall that drops the redirected packets would thus show only as failed requests during an
+ * outage. These problems name the obstacle beforehand, with its remedy. During an outage, another
+ * says which requests still fail, since {@code kubectl} shows nothing of the avoidance. {@code
+ * AvoidanceProblemsTest} checks two of the texts.
+ */
 public final class AvoidanceProblems {
   private AvoidanceProblems() {}
 

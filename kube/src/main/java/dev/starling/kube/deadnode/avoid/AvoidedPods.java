@@ -13,8 +13,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Selects the addresses that get no new flows while their Pods are in doubt. The addresses come
- * from the EndpointSlices, because Calico ignores a Node's podCIDRs.
+ * Selects the Pod addresses that get no new flows from this node, among those whose Pods are in
+ * doubt because their host is or was silent.
+ *
+ * <p>n3 is silent. The Service {@code web} has Pods on n2 and n3, so the one on n3 is avoided. The
+ * only Pod of {@code db} is on n3, and is left alone: kube-proxy has no other to pick, and the
+ * suspicion may be wrong. Each address family counts on its own ({@code
+ * AvoidedPodsTest#aPodIsAvoidedOnlyIfAnotherOfItsFamilyCanServe}).
+ *
+ * <p>The addresses come from the EndpointSlices, because Calico ignores a Node's podCIDRs. An
+ * address that any slice shows on a living node is never avoided, or a forged slice could divert
+ * the traffic of a healthy Pod ({@code AvoidedPodsTest#aForgedSliceCannotNameAPodOfALivingNode}).
+ * One that has left the slices stays avoided for a minute, because kube-proxy may still use it.
  */
 public final class AvoidedPods {
   /** A mark removes a Pod from its slices before kube-proxy and conntrack have forgotten it. */

@@ -14,12 +14,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which Pods of one other node are in doubt. A doubt begins with the first sign that the
- * Pods are gone, and ends for each Pod when it accepts a probe or its kubelet has had time to
- * report it. Pods at new addresses wait for the {@link Arrival}.
+ * Decides which Pods of one other node are <i>in doubt</i>: Kubernetes may list them as ready, but
+ * they may be gone. This node's flows avoid such Pods.
  *
- * <p>A network policy may refuse every probe. So only the <i>canary</i>, one Pod that has accepted
- * before, can raise a doubt. It is watched while the node's speaker is not heard.
+ * <p><b>The end of a doubt.</b> n3 loses power and boots again. Its host answers long before its
+ * Pods run, and the EndpointSlices may still list the old ones. If the doubt ended with the host's
+ * silence, their requests would fail again. So it ends for each Pod when that accepts a TCP probe,
+ * or when n3 and the API server have been back for a minute, in which the kubelet would have
+ * reported it. If the same speaker process is heard again, n3 has not booted, and all doubts end at
+ * once. Pods at new addresses wait for the {@link Arrival}.
+ *
+ * <p><b>The start of a doubt.</b> All of n3's Pods come into doubt when its host falls silent. In a
+ * shutdown, however, the Pods end while the host still answers. A failed probe alone does not show
+ * that, because a network policy may refuse every probe. So only the <i>canary</i>, one Pod that
+ * has accepted before, can raise the alarm. It is probed while n3's speaker is not heard, and two
+ * misses put all Pods in doubt.
+ *
+ * <p>{@code AvoidanceSimTest} has the cases, such as {@code
+ * withoutAnApiServerOnlyAProbeEndsTheDoubt} and {@code
+ * aCableReleasesAllPodsAtOnceAndAFailedCardEndsNoFlow}.
  */
 final class NodePods {
   /** Kubernetes notices a missing kubelet within 50 s, so a Pod that is still ready then serves. */
@@ -43,7 +56,10 @@ final class NodePods {
   private final Set<ServiceIp> unlisted = new HashSet<>();
 
   private final Arrival arrival = new Arrival();
+
+  /** Runs while the kubelet may not have reported its Pods yet. The doubts end with it. */
   private final Timer news = new Timer();
+
   private final Timer linger = new Timer();
   private final Timer search = new Timer();
   private final Timer pause = new Timer();
@@ -52,11 +68,15 @@ final class NodePods {
   /** A Pod that has accepted a probe, and will thus show the end of a network fault. */
   private @Nullable PodProbe witness;
 
+  /** The next Pod to try as the canary or the witness. */
   private @Nullable PodProbe candidate;
+
   private @Nullable PodProbe pending;
   private @Nullable Long process;
   private boolean heard;
   private boolean silent;
+
+  /** Whether the host has just fallen silent or the canary has failed, until the next list. */
   private boolean alarmed;
 
   /** Whether an alarm has come since the speaker was last heard. */
@@ -220,8 +240,8 @@ final class NodePods {
         .orElse(watched == null ? candidate : watched);
   }
 
-  /** Returns the probe that is due. */
-  PodProbe probe(long pauseMillis, long nowNanos) {
+  /** Starts the probe that is due, and returns it. */
+  PodProbe startProbe(long pauseMillis, long nowNanos) {
     PodProbe due = Objects.requireNonNull(next());
     pending = due;
     candidate = null;
@@ -233,7 +253,11 @@ final class NodePods {
     return due;
   }
 
-  /** Takes a result, and returns whether the Pods must be {@link #listed} now. */
+  /**
+   * Takes a result, and returns whether the Pods must be {@link #listed} now.
+   *
+   * @param ofHost whether the Pod has its host's address, so that it proves no Pod network
+   */
   boolean probed(PodProbe probe, boolean accepted, boolean ofHost) {
     if (!probe.equals(pending)) {
       return false;

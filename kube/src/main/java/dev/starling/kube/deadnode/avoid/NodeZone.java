@@ -7,7 +7,15 @@ import dev.starling.kube.watch.readers.Hints;
 import java.util.List;
 import java.util.function.Function;
 
-/** This node's name and zone, by which its kube-proxy follows topology hints. */
+/**
+ * This node's name and zone, by which its kube-proxy follows topology hints.
+ *
+ * <p>Suppose that a Service has a dead Pod in n1's zone and a live one in another. With hints, n1's
+ * kube-proxy picks the dead Pod however often it is made to pick again, so avoiding that Pod cannot
+ * help. This record repeats kube-proxy's choice, so that the status can name such a Service.
+ * Otherwise it would claim that those requests avoid the dead node ({@code
+ * AvoidedPodsTest#aServiceIsNamedIfItsHintsLeaveOnlyTheDeadPod}).
+ */
 public record NodeZone(String node, String zone) {
   private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
 

@@ -12,8 +12,18 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Schedules the tests of whether this node's firewall passes a Pod's request that is drawn again,
- * and keeps their verdict for each family. Not thread-safe.
+ * Schedules the tests of whether this node's firewall lets requests avoid a dead Pod, and keeps
+ * their verdict for each address family. Not thread-safe.
+ *
+ * <p>To avoid a Pod, the node sends the packet through {@code lo}, so that kube-proxy picks again.
+ * That is a <i>redraw</i>. A firewall's forward chain may drop a Pod's packet that arrives on
+ * {@code lo}, and the request then waits a second or more for its retransmission. Nobody would
+ * notice that before a node dies. So a test packet takes the same way every ten minutes, and a
+ * failure becomes a problem with the missing firewall rule. A failed test is repeated each minute,
+ * so the problem ends soon after the repair.
+ *
+ * <p>{@code RedrawTrialsSimTest#aFirewallIsFoundBeforeAnyNodeDiesAndItsRepairWithinAMinute} shows
+ * it.
  */
 public final class RedrawTrials {
   private static final long PASSED_MILLIS = 600_000;
@@ -38,8 +48,8 @@ public final class RedrawTrials {
   private boolean avoids;
   private boolean waitsForPods = true;
 
-  /** Returns the tests that are due, at most one for each family. */
-  public List<Trial> due(
+  /** Returns the tests that are due, at most one for each family, and schedules the next ones. */
+  public List<Trial> startDue(
       Avoidance.Cluster cluster,
       Avoidance.Rules rules,
       Supplier<List<CountedSlice>> slices,
@@ -54,7 +64,12 @@ public final class RedrawTrials {
     List<CountedSlice> all = slices.get();
     List<Trial> trials = new ArrayList<>();
     for (boolean ipv6 : List.of(false, true)) {
-      trials.addAll(trial(cluster, rules, all, ipv6));
+      List<Trial> ofFamily = trial(cluster, rules, all, ipv6);
+      if (ofFamily.isEmpty()) {
+        // No request can be drawn again for another node's Pod.
+        blocked.remove(ipv6);
+      }
+      trials.addAll(ofFamily);
     }
     waitsForPods &= all.isEmpty();
     pause.start(
@@ -62,7 +77,7 @@ public final class RedrawTrials {
     return trials;
   }
 
-  private List<Trial> trial(
+  private static List<Trial> trial(
       Avoidance.Cluster cluster, Avoidance.Rules rules, List<CountedSlice> slices, boolean ipv6) {
     Set<ServiceIp> hosts =
         cluster.hosts().values().stream().flatMap(List::stream).collect(Collectors.toSet());
@@ -86,8 +101,6 @@ public final class RedrawTrials {
       }
     }
     if (target == null) {
-      // No request can be drawn again for another node's Pod.
-      blocked.remove(ipv6);
       return List.of();
     }
     sources.add(target);

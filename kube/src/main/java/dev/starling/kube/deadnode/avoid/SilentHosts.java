@@ -17,8 +17,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, for this node alone, which other hosts are silent. It probes a host while its speaker is
- * suspected or absent, for whatever reason. Not thread-safe.
+ * Decides, for this node alone, which other hosts are silent, so that its flows can avoid their
+ * Pods. Not thread-safe.
+ *
+ * <p>n1 no longer hears n3's speaker. That may be an upgrade, during which n3's Pods serve on, so
+ * n1 probes n3's kernel for as long as the speaker is suspected or absent. A node without a speaker
+ * is probed all the time. One missed probe makes new flows avoid n3's Pods. The steps that do harm
+ * if n3 lives need more misses and more time ({@link Stage}), and n3 must have left the view. They
+ * also need n1's own port to work, or a node with a pulled cable would find all others dead and end
+ * its clients' connections.
+ *
+ * <p>A firewall that drops the probes looks like a dead host. So n1 also probes n3 while it hears
+ * its speaker, and remembers which way gets an answer: the <i>baseline</i>. Only silence on that
+ * way counts, or on ARP and neighbour solicitation while there is no baseline. A host that answers
+ * nothing while its speaker is heard is reported, and never counts as silent.
+ *
+ * <p>{@code SilentHostsSimTest} has the cases, such as {@code
+ * aDeathPassesThroughTheStagesAndEndsWithAnAnswer} and {@code aFirewallIsReportedAndIsNoSilence}.
  */
 public final class SilentHosts {
   /** How long a probe waits for its answer. */
@@ -72,9 +87,15 @@ public final class SilentHosts {
     boolean bare;
 
     boolean missedOnce;
+
+    /** The probes in a row that got no answer while the speaker was heard, up to two. */
     int unanswered;
+
     int answers;
+
+    /** The missed probes in a row that count towards a higher stage, up to three. */
     int misses;
+
     long sinceNanos;
 
     boolean needsProbe() {
@@ -131,8 +152,8 @@ public final class SilentHosts {
     peer.pause.stop();
   }
 
-  /** Returns the probe that is due, if any. Its result goes to {@link #probed}. */
-  public Optional<HostProbe> nextProbe(long nowNanos) {
+  /** Starts the probe that is due, if any. The caller sends it, and calls {@link #probed}. */
+  public Optional<HostProbe> startProbe(long nowNanos) {
     if (gap.isRunning(nowNanos)) {
       return Optional.empty();
     }

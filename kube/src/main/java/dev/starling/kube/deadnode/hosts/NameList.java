@@ -2,7 +2,10 @@ package dev.starling.kube.deadnode.hosts;
 
 import java.util.List;
 
-/** Keeps the text of a problem short when it concerns many nodes or Services. */
+/**
+ * Keeps the text of a problem short when it concerns many nodes or Services. In a large cluster,
+ * hundreds of names would otherwise bury the remedy in the status and the log.
+ */
 public final class NameList {
   private static final int NAMES_MAX = 5;
 

@@ -9,7 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds the addresses at which the hosts of a cluster are probed. */
+/**
+ * Finds the addresses at which the other nodes' hosts are probed, to tell a dead host from one
+ * whose speaker has merely ended. A host without an address is never probed, and so never found
+ * dead.
+ *
+ * <p>A speaker runs in its host's network, so its Pod has the host's addresses. A node without a
+ * speaker is probed at its Node's internal addresses. Two are kept for each host, enough for both
+ * families.
+ */
 public final class NodeAddresses {
   private static final int ADDRESSES_MAX = 2;
 

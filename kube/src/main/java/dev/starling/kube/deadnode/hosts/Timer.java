@@ -2,7 +2,13 @@ package dev.starling.kube.deadnode.hosts;
 
 import dev.starling.core.step.time.Instants;
 
-/** A countdown that is initially expired. */
+/**
+ * A countdown that is initially expired. The rules about dead nodes use it for pauses and for
+ * evidence that goes stale, such as "the host was silent in the last 2 s".
+ *
+ * <p>It has no thread and reads no clock. The caller passes the time, so the rules stay pure, and a
+ * simulation can run hours of them at once.
+ */
 public final class Timer {
   private long endNanos = Instants.NEVER;
 

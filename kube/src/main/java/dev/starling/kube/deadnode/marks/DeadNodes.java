@@ -45,8 +45,21 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Drives the {@link Marker} on a thread of its own. The group's threads only fill its queue, and
- * each probe and request runs on a virtual thread, so nothing here delays a failover.
+ * Runs the feature that <i>marks</i> the Pods of a dead node, which sets their condition {@code
+ * Ready} to {@code False}. Ingress controllers and kube-proxy then stop using them within seconds,
+ * and not after the 50 s that Kubernetes needs.
+ *
+ * <p>The pure {@link Marker} decides. This class gives it the views, the suspicions and the covered
+ * Services, and performs its actions: probes of hosts, questions to other speakers, and requests to
+ * the API server. It also answers when the leader asks whether this speaker finds a host silent
+ * too.
+ *
+ * <p>All that happens just when n3 has died and n1 is taking over its IPs, and must not delay that.
+ * So the group's threads only fill a queue, the marker has its own thread, and each probe and
+ * request runs on a virtual thread. If the queue overflows, the nodes that are missing get no
+ * marks, because a lost input may have spoken against them. An internal error ends only the marking
+ * ({@code DeadNodesTest#anInternalErrorEndsOnlyTheMarkingAndIsReported}). {@code DeadNodesIT} runs
+ * the whole feature.
  */
 public final class DeadNodes implements ClusterObserver, Membership.Listener, AutoCloseable {
   /** The question about a host: the node's name, answered by a {@link Testimony}. */
@@ -107,8 +120,8 @@ public final class DeadNodes implements ClusterObserver, Membership.Listener, Au
     marker = new Marker(node, /* writes= */ settings.mode() == DeadNodeMode.MARK);
   }
 
-  /** Starts the thread. {@code standing} may block briefly. */
-  public void start(DeadNodeProber prober, Supplier<Authority> standing) {
+  /** Starts the thread. {@code authority} may block briefly. */
+  public void start(DeadNodeProber prober, Supplier<Authority> authority) {
     peers.register(HOST_QUESTION, this::testify);
     peers.register(MARKS_NOTICE, this::copyMarks);
     Thread created =
@@ -116,7 +129,7 @@ public final class DeadNodes implements ClusterObserver, Membership.Listener, Au
             .daemon()
             .name("dead-nodes")
             .uncaughtExceptionHandler(this::failed)
-            .unstarted(() -> run(prober, standing));
+            .unstarted(() -> run(prober, authority));
     thread = created;
     created.start();
   }
@@ -289,14 +302,14 @@ public final class DeadNodes implements ClusterObserver, Membership.Listener, Au
     drain();
     boolean deciding;
     synchronized (marker) {
-      deciding = marker.needsStanding();
+      deciding = marker.needsAuthority();
     }
-    Authority standing = deciding ? source.get() : Authority.NONE;
-    // The marker must know every view that the standing may belong to.
+    Authority authority = deciding ? source.get() : Authority.NONE;
+    // The marker must know every view that the authority may belong to.
     drain();
     List<Action> actions;
     synchronized (marker) {
-      actions = marker.advance(standing, System.nanoTime());
+      actions = marker.advance(authority, System.nanoTime());
     }
     actions.forEach(action -> perform(action, prober));
     if (connected != null) {

@@ -13,8 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the marker's API requests. The list before a series of marks opens a new connection, and
- * the marks use it: the shared connection may lead to an API server on the dead node. Thread-safe.
+ * Performs the API requests that mark a dead node's Pods as not ready, and chooses the connection
+ * for them. Thread-safe.
+ *
+ * <p>n3 dies, and it also ran the API server to which this speaker is connected. That connection
+ * still looks open, and requests on it would hang until they time out, while the marks should take
+ * seconds. So the list before a series of marks opens a new connection, with a short timeout, and
+ * the marks use it. Each retry opens another, which may reach a living server. Requests that are
+ * not urgent use the shared connection, and the new one closes after 20 s without use.
  */
 public final class MarkClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MarkClient.class);

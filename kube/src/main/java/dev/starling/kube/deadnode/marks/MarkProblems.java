@@ -9,7 +9,15 @@ import dev.starling.kube.deadnode.marks.rules.Scope;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Diagnoses what would keep the Pods of a dead node from being marked. */
+/**
+ * Tells the operator what would keep the Pods of a dead node from being marked as not ready, with
+ * the remedy.
+ *
+ * <p>Marking does nothing until a node dies. A missing right, a misspelt annotation or a firewall
+ * that drops the probes would thus go unnoticed until the outage in which the marks were needed.
+ * These problems show them in the status beforehand. Another explains why a node gets no mark for
+ * five minutes after a false one. {@code MarkProblemsTest} checks the commands in the remedies.
+ */
 public final class MarkProblems {
 
   private MarkProblems() {}

@@ -42,7 +42,17 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The requests for marking, over one connection. Thread-safe; each call blocks for a bounded time.
+ * The API requests for marking a dead node's Pods as not ready, over one connection: the list of
+ * EndpointSlices from which the Pods are chosen, the mark, its Event, and the check of the right to
+ * mark. Thread-safe; each call blocks for a bounded time.
+ *
+ * <p>A mark that arrives late may hit a healthy Pod. n3 may be back by then, or a StatefulSet may
+ * have recreated the Pod under the same name. So a mark names the Pod's UID, and tells the API
+ * server to give up after 2 s.
+ *
+ * <p>A list that is too large fails as a whole. A part of it could lack a Service that has no other
+ * endpoint than the Pod, or that opts out, and the Pod would be marked wrongly. {@code DeadNodesIT}
+ * runs these requests against a real API server.
  */
 public final class PodRequests {
   private static final long LIST_MILLIS = 10_000;

@@ -78,7 +78,7 @@ class AvoidanceSimTest {
               hasSpeaker && heard ? Map.of("n1", process) : Map.of(),
               Set.of(),
               api,
-              true);
+              /* refuses= */ true);
       rules = avoidance.update(cluster, () -> slices, nanos());
       sendProbes();
       if (millis == end) {
@@ -101,10 +101,10 @@ class AvoidanceSimTest {
     var result = new HostProbeResult(Set.of(Way.NEIGHBOUR), host ? Way.NEIGHBOUR : null);
     avoidance
         .hosts
-        .nextProbe(nanos())
+        .startProbe(nanos())
         .ifPresent(it -> reply(host, () -> avoidance.hosts.probed(it, result, true, nanos())));
     avoidance
-        .nextProbe(nanos())
+        .startProbe(nanos())
         .ifPresent(
             it -> {
               boolean accepted =

@@ -22,8 +22,8 @@ class RedrawTrialsSimTest {
           Set.of(),
           Map.of(),
           Set.of(),
-          true,
-          false);
+          /* hasApi= */ true,
+          /* refuses= */ false);
 
   private final RedrawTrials trials = new RedrawTrials();
   private final List<RedrawTrials.Trial> sent = new ArrayList<>();
@@ -38,7 +38,7 @@ class RedrawTrialsSimTest {
   private boolean isBlockedAfter(int seconds) {
     for (int second = 0; second < seconds; second++) {
       nanos += 1_000_000_000L;
-      for (RedrawTrials.Trial trial : trials.due(CLUSTER, rules, () -> slices, nanos)) {
+      for (RedrawTrials.Trial trial : trials.startDue(CLUSTER, rules, () -> slices, nanos)) {
         sent.add(trial);
         trials.tested(trial, passes, nanos);
       }

@@ -60,7 +60,7 @@ class SilentHostsSimTest {
             .filter(it -> it.millis <= millis)
             .forEach(it -> hosts.probed(it.probe, it.result, connected, nanos));
         replies.removeIf(it -> it.millis <= millis);
-        hosts.nextProbe(nanos).ifPresent(this::send);
+        hosts.startProbe(nanos).ifPresent(this::send);
         if (millis == end) {
           return hosts.stages();
         }

@@ -237,12 +237,12 @@ public final class DeadPods implements Membership.Listener {
       decisions.probed(each.getKey(), each.getValue());
     }
     Avoidance.Rules next = decisions.update(cluster, slices, System.nanoTime());
-    decisions.hosts.nextProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));
+    decisions.hosts.startProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));
     long restMillis = rules.apply(next, System.nanoTime());
-    decisions.nextProbe(System.nanoTime()).ifPresent(this::send);
+    decisions.startProbe(System.nanoTime()).ifPresent(this::send);
     // Where the requests of Pods bypass the rules, the firewall does not matter.
     if (rules.gap().isEmpty()) {
-      rules.trials.due(cluster, next, slices, System.nanoTime()).forEach(rules::test);
+      rules.trials.startDue(cluster, next, slices, System.nanoTime()).forEach(rules::test);
     }
     List<Problem> found =
         new ArrayList<>(AvoidanceProblems.ofAvoidance("", decisions.hosts.unprobed()));

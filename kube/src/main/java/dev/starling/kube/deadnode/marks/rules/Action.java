@@ -4,7 +4,13 @@ import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.Set;
 
-/** What {@link Marker} asks its driver to do. An action with a result gets exactly one. */
+/**
+ * What {@link Marker} asks its driver, {@code DeadNodes}, to do on the way to marking a dead node's
+ * Pods as not ready. The marker does no I/O itself, so a simulation can drive the same rules.
+ *
+ * <p>An action with a result must get exactly one, also after a failure. The marker starts no
+ * second probe, question or list while it waits for the first, so a lost result would stall it.
+ */
 public sealed interface Action {
   /**
    * Probes a host. The marker's probe has three requests in 0.3 s, and ends with {@link

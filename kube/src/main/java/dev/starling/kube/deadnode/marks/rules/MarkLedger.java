@@ -11,8 +11,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Follows marks until their Pods are ready again or gone. The speaker that wrote a mark follows it,
- * and shares its record; the leader adopts a record that is no longer renewed.
+ * Follows the marks, which set a dead node's Pods to not ready, until those Pods are ready again or
+ * gone.
+ *
+ * <p>The leader n1 marks n3's Pods, but n3 was only cut off for a moment, and its kubelet sets them
+ * to ready again. The ledger polls the EndpointSlices, sees that, and gives n3 no mark for five
+ * minutes. Otherwise a flapping link would take n3's healthy Pods out of service again and again.
+ * It also keeps a Pod from being marked twice, and shows a mark that outlasts its node's return.
+ *
+ * <p>n1 may die meanwhile. So the speaker that wrote a mark shares its record with the members
+ * every 10 s, and the leader adopts a record that has not been renewed for 25 s. Without that, the
+ * next leader would forget the marks and the pause.
+ *
+ * <p>{@code MarkerTest#aMarkThatIsTakenBackPausesItsNodeForFiveMinutesEvenUnderANewLeader} shows
+ * both.
  */
 final class MarkLedger {
   private static final long SHARE_MILLIS = 10_000;
@@ -31,6 +43,8 @@ final class MarkLedger {
     private final Timer shared = new Timer();
     private final Timer renewed = new Timer();
     private final Timer kept = new Timer();
+
+    /** Whether this speaker follows the marks. Otherwise it has only a copy of the record. */
     private boolean own;
 
     Entry(String node) {
@@ -155,7 +169,7 @@ final class MarkLedger {
     entries.values().removeIf(entry -> isOver(entry, nowNanos));
     if (!nodes.isEmpty() && !polling && !pollPause.isRunning(nowNanos)) {
       polling = true;
-      out.add(new Action.ListSlices(namespaces, nodes, 0, nowNanos));
+      out.add(new Action.ListSlices(namespaces, nodes, /* attempt= */ 0, nowNanos));
     }
   }
 

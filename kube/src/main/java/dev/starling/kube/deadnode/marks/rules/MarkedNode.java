@@ -10,7 +10,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The marks on one node's Pods, and the pause after its kubelet has taken one back. */
+/**
+ * The marks on one node's Pods, and the pause after its kubelet has taken one back. A mark sets a
+ * Pod to not ready, because its node seems dead.
+ *
+ * <p>If a marked Pod of n3 is ready again, n3's kubelet lives and the mark was false. n3 then gets
+ * no mark for five minutes, or a flapping link would keep taking its Pods out of service. Two
+ * things look the same and must not start that pause, in which a real death gets no mark:
+ *
+ * <ul>
+ *   <li>The EndpointSlices lag, and still show the Pod as ready from before the mark. So "ready"
+ *       counts only after a slice has shown the mark, or after the longest expected lag ({@code
+ *       MarkerTest#aSlowControllerIsNotTakenForAKubelet}).
+ *   <li>n3 was really dead, and has rebooted. A new speaker process suggests that ({@code
+ *       MarkerTest#aRebootStartsNoPauseEvenIfThePodsAreBackFirst}).
+ * </ul>
+ */
 final class MarkedNode {
   static final int PAUSE_MILLIS = 300_000;
 
@@ -103,7 +118,7 @@ final class MarkedNode {
     }
   }
 
-  /** Compares the marks with a list of slices, and returns the Pods that are ready again. */
+  /** Updates the marks from a list of slices, and returns the Pods that are ready again. */
   List<PodRef> follow(MarkerInput.Listed listed, long nowNanos) {
     Map<PodRef, Boolean> readiness = new HashMap<>();
     for (Slice slice : listed.slices()) {

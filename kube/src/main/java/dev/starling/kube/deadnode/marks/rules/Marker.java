@@ -13,9 +13,22 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * One speaker's decisions about dead nodes. The driver passes each {@link MarkerInput} to {@link
- * #accept}, and then performs what {@link #advance} returns. Each write is decided on its own, with
- * the standing of that moment. Not thread-safe.
+ * Decides when this speaker <i>marks</i> the Pods of a dead node, which sets their condition {@code
+ * Ready} to {@code False}. Not thread-safe.
+ *
+ * <p>n3 loses power. Kubernetes needs 50 s to notice, and ingress controllers send requests to n3's
+ * Pods until then. The speakers know much sooner, because n3 leaves their view. The leader n1
+ * probes n3's host, asks n2 to do the same, lists the EndpointSlices, and marks the Pods of the
+ * covered Services.
+ *
+ * <p>A false mark takes a healthy Pod out of all its Services, and n3's speaker may only have
+ * crashed, or n1 may be the one that is cut off. So n1 marks only while no {@link Guard} holds. It
+ * checks them anew before it starts more writes, with its {@link Authority} of that moment. The
+ * other speakers track the absence too, so that the next leader can finish the work.
+ *
+ * <p>The driver passes each {@link MarkerInput} to {@link #accept}, and then performs what {@link
+ * #advance} returns. {@code MarkerTest} has the single cases, and {@code
+ * MarkerSimTest#noMarkBreaksAGuard} runs random faults.
  */
 public final class Marker {
   private static final int WRITES_MAX = 4;
@@ -139,15 +152,15 @@ public final class Marker {
     return host == null ? Testimony.UNKNOWN : host.testimony(nowNanos);
   }
 
-  /** Whether {@link #advance} may decide on a write, and so needs a current standing. */
-  public boolean needsStanding() {
+  /** Whether {@link #advance} may decide on a write, and so needs the current authority. */
+  public boolean needsAuthority() {
     return hosts.isOldest() && !departures.values().stream().allMatch(NodeAbsence::hostAnswers);
   }
 
   /** Returns the actions that are due. */
-  public List<Action> advance(Authority standing, long nowNanos) {
+  public List<Action> advance(Authority authority, long nowNanos) {
     for (NodeAbsence departure : List.copyOf(departures.values())) {
-      if (handle(departure, standing, nowNanos)) {
+      if (handle(departure, authority, nowNanos)) {
         departures.remove(departure.node());
       }
     }
@@ -155,7 +168,7 @@ public final class Marker {
       slices.clear();
     }
     hosts.forgetExcept(departures.keySet());
-    hosts.probe(nowNanos, out);
+    hosts.startProbes(nowNanos, out);
     // A speaker that is cut off is the oldest of its own view, and must adopt nothing.
     boolean leads = hosts.isOldest() && !hosts.areTooManyMissing();
     ledger.advance(leads, nowNanos, out);
@@ -165,7 +178,7 @@ public final class Marker {
 
   /** Returns how soon {@link #advance} is due without an input. */
   public long restMillis(long nowNanos) {
-    if (needsStanding()) {
+    if (needsAuthority()) {
       return BUSY_MILLIS;
     }
     if (hosts.isOldest() && !departures.isEmpty()) {
@@ -177,7 +190,7 @@ public final class Marker {
   }
 
   /** Returns whether the departure is over. */
-  private boolean handle(NodeAbsence departure, Authority standing, long nowNanos) {
+  private boolean handle(NodeAbsence departure, Authority authority, long nowNanos) {
     boolean responsible = hosts.isOldest() || !guards.contains(Guard.NOT_LEADER);
     if (responsible && departure.hostAnswers()) {
       return !departure.watch(nowNanos, out);
@@ -186,7 +199,7 @@ public final class Marker {
     if (!responsible) {
       return !departure.isWatched(nowNanos);
     }
-    Set<Guard> held = objections(departure, standing, nowNanos);
+    Set<Guard> held = objections(departure, authority, nowNanos);
     Optional<Guard> last = held.stream().filter(Guard::isFinal).findFirst();
     if (last.isPresent()) {
       departure.report(last.get(), "the Pods", out);
@@ -211,15 +224,15 @@ public final class Marker {
     return known != null && mark(departure, known, nowNanos);
   }
 
-  private Set<Guard> objections(NodeAbsence departure, Authority standing, long nowNanos) {
+  private Set<Guard> objections(NodeAbsence departure, Authority authority, long nowNanos) {
     Set<Guard> held = departure.objections(nowNanos);
-    if (!standing.leader() || !hosts.isOldest()) {
+    if (!authority.leader() || !hosts.isOldest()) {
       held.add(Guard.NOT_LEADER);
     }
-    if (!standing.majority()) {
+    if (!authority.majority()) {
       held.add(Guard.NO_MAJORITY);
     }
-    if (!standing.permit()) {
+    if (!authority.permit()) {
       held.add(Guard.NO_PERMIT);
     }
     if (hosts.areTooManyMissing()) {

@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Marker} learns. */
+/**
+ * What {@link Marker} learns, to decide whether a node is dead and its Pods should be marked as not
+ * ready: changes of the group, messages of other speakers, and the results of its own {@link
+ * Action}s. The marker is pure, so these are all that it knows. The result of a probe, a question
+ * or a list carries its request, by which the marker recognises one that is out of date.
+ */
 public sealed interface MarkerInput {
   /** The nodes or the Services that opt in have changed. */
   record ScopeChanged(Scope scope) implements MarkerInput {}

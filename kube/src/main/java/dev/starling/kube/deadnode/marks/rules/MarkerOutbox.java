@@ -5,7 +5,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the actions of a step, and counts results. */
+/**
+ * Collects the {@link Action}s that the parts of {@link Marker} ask for, until the driver takes
+ * them. The parts are pure, so this is their only way to probe, write or log.
+ *
+ * <p>It also counts, for the metrics, the results of marks and the reasons for which Pods got none.
+ * A speaker that has ended on a living host is routine, so that reason is logged without a warning.
+ */
 final class MarkerOutbox {
   private final List<Action> actions = new ArrayList<>();
   private final Map<WriteResult, Long> writes = new EnumMap<>(WriteResult.class);

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state for metrics and problems.
+ * The state of the marks, which set a dead node's Pods to not ready. {@link Marker} makes it, and
+ * the metrics and {@code MarkProblems} read it. It is how an operator learns that Pods are marked,
+ * or that a missing right or a firewall would prevent that.
  *
  * @param writes attempts since the start, by result
  * @param skips departures in which a guard has held, by guard

@@ -11,7 +11,22 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One absence of a node's speaker, from the view without it until its Pods are dealt with. */
+/**
+ * One absence of a node's speaker, from the first view without it until its Pods are marked as not
+ * ready, or the leader gives up. It collects the evidence that the host is dead.
+ *
+ * <p>n3 leaves the view, and the leader n1 gets no answer from its host. Perhaps only the path
+ * between n1 and n3 has failed, and a mark would take healthy Pods out of service. So n1 asks the
+ * other speakers. One must find the host silent too, and none may have had an answer. Such evidence
+ * counts for 2 s, and no mark is made after a minute of silence.
+ *
+ * <p>If n3's host does answer, n1 goes on probing it for ten minutes. In a shutdown the speaker
+ * ends first and the host later, and no second view would tell of that ({@code
+ * MarkerTest#aHostThatFallsSilentAfterItsSpeakerIsDeadToo}).
+ *
+ * <p>The absence also remembers which Pods were tried and which reasons were logged, so that
+ * neither is repeated in each step ({@code MarkerTest#aLivingHostGetsNoMarkAndOneLogLine}).
+ */
 final class NodeAbsence {
   private static final long WINDOW_MILLIS = 60_000;
 

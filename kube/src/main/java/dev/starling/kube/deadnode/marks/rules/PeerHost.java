@@ -8,8 +8,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this speaker knows of another node's host. Silence counts only for a probe that the host has
- * answered while its speaker was a member, because a firewall is silent too.
+ * Judges from this speaker's probes whether another node's host is silent, which is the evidence
+ * for marking its Pods as not ready.
+ *
+ * <p><b>A firewall.</b> n3's speaker freezes, and n3's firewall drops the probes. That looks like a
+ * power cut, but its Pods serve. So n3 is also probed while its speaker is a member, and the way
+ * that gets an answer, such as ARP or TCP, is the <i>baseline</i>. Only silence on that way counts
+ * later. A host without a baseline is never found silent ({@code
+ * MarkerTest#aHostBehindAFirewallIsReportedAndNeverMarked}).
+ *
+ * <p><b>A short pause.</b> n3's switch port stalls for a second, which is enough for a failover of
+ * its IPs. A false mark lasts much longer than that. So only a probe that starts 0.8 s after the
+ * first sign of silence counts ({@code MarkerSimTest#aPauseOfUpToASecondMarksNoPod}).
+ *
+ * <p>Silence counts for 2 s, and then needs a new probe.
  */
 final class PeerHost {
   /** How long silence counts as evidence. */
@@ -39,10 +51,16 @@ final class PeerHost {
   private final String node;
   private final Timer closed = new Timer();
   private final Timer patience = new Timer();
+
+  /** Runs after any sign of silence, also one that is too early to count. */
   private final Timer quiet = new Timer();
+
   private final Timer recent = new Timer();
   private final Timer watch = new Timer();
+
+  /** Runs after a missed probe that counts as evidence. */
   private final Timer silent = new Timer();
+
   private final Timer inconclusive = new Timer();
   private final Timer wanted = new Timer();
   private final Timer baselineFresh = new Timer();
@@ -179,7 +197,7 @@ final class PeerHost {
     return wanted.isRunning(nowNanos);
   }
 
-  Action.ProbeHost probe(long nowNanos) {
+  Action.ProbeHost startProbe(long nowNanos) {
     var request = new Action.ProbeHost(node, addresses, nowNanos);
     pending = request;
     if (!member && !quiet.isRunning(nowNanos)) {

@@ -11,9 +11,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The view, and the other nodes' hosts. It schedules their probes. A missed probe counts only if
- * the host has answered one before. Otherwise a firewall would make a frozen speaker look like a
- * dead host.
+ * The view, and a {@link PeerHost} for each other node. It schedules the probes that show whether a
+ * missing speaker's host is dead, before its Pods are marked as not ready.
+ *
+ * <p>A missed probe counts only if the host has answered one before. Otherwise a firewall would
+ * make a frozen speaker look like a dead host. So hosts are also probed while all is well, for a
+ * <i>baseline</i>. Only the five oldest members do that: the probes would otherwise grow with the
+ * square of the cluster's size, and five leave a leader and a second opinion after a failure.
+ *
+ * <p>This class also compares the view with the expected speakers. If several are missing, and over
+ * a third, a fault of the network is likelier than so many dead hosts, and {@link
+ * #areTooManyMissing} stops all marks. {@code MarkerSimTest} covers that guard.
  */
 final class PeerHosts {
   /** The oldest members probe, so that enough remain after a failure at any cluster size. */
@@ -135,14 +143,14 @@ final class PeerHosts {
         .collect(Collectors.toSet());
   }
 
-  void probe(long nowNanos, MarkerOutbox out) {
+  void startProbes(long nowNanos, MarkerOutbox out) {
     boolean prober = isProber();
     for (PeerHost host : hosts.values()) {
       if (host.needsEvidence(nowNanos)) {
-        out.add(host.probe(nowNanos));
+        out.add(host.startProbe(nowNanos));
       } else if (prober && host.needsBaseline(nowNanos) && !gap.isRunning(nowNanos)) {
         gap.start(nowNanos, BASELINE_GAP_MILLIS);
-        out.add(host.probe(nowNanos));
+        out.add(host.startProbe(nowNanos));
       }
     }
   }

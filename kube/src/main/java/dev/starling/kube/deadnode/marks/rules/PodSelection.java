@@ -7,7 +7,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The ready Pods of a dead node, sorted by the guards that concern a single Pod.
+ * Chooses which ready Pods of a dead node are marked as not ready.
+ *
+ * <p>A mark removes a Pod from all its Services. Suppose that a Pod on n3 serves {@code web}, which
+ * is covered and has other Pods, and also {@code admin}, which has no other. If n3 is alive after
+ * all, the mark would take {@code admin} down, and if n3 is dead, it would not help {@code admin}.
+ * So that Pod is spared ({@code MarkerTest#aPodThatIsTheLastEndpointOfAnotherServiceIsSpared}). An
+ * endpoint on another missing node does not count as a replacement, or two nodes could each lose
+ * their Pod because of the other's. Likewise, one Service that opts out protects a Pod, whatever
+ * its other Services want.
  *
  * @param targets the Pods to mark
  * @param spared the Pods that opt in, but hold the last ready endpoints of some Service

@@ -5,7 +5,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the RBAC permission to mark Pods, so that its lack is reported before a node dies. */
+/**
+ * Asks the API server whether this speaker may mark Pods as not ready, so that a missing RBAC
+ * permission is reported before a node dies.
+ *
+ * <p>An operator annotates a Service in the namespace {@code shop}, and forgets the RoleBinding
+ * there. Nothing is written until a node dies, so the first sign would be a refused mark during the
+ * outage. The leader therefore asks when the namespaces change, and every five minutes. After a
+ * denial it asks every 10 s, so that the problem ends soon after the repair. An admission policy
+ * may still refuse a mark, and that refusal is kept for ten minutes.
+ *
+ * <p>{@code MarkerTest#theLeaderReportsAMissingRightUntilItIsGranted} shows it.
+ */
 final class RightsReview {
   private static final long PERIOD_MILLIS = 300_000;
   private static final long RETRY_MILLIS = 10_000;

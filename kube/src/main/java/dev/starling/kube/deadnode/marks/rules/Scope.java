@@ -20,7 +20,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the feature covers.
+ * Which nodes and Services are covered when a dead node's Pods are marked as not ready. {@code
+ * DeadNodes} derives it from each snapshot and plan, and {@link Marker} marks no Pod outside it.
+ *
+ * <p>A mark changes someone else's Pod, and may make its operator start a failover. So by default
+ * only a Service with the annotation is covered ({@link #of}). The settings can add all Services
+ * that Starling serves ({@link #ofAll}), which leaves out those of another load balancer, and all
+ * others with a cluster IP ({@link #withBackends}). A Service can then opt out. {@code
+ * DeadNodesTest} has the cases.
  *
  * @param nodes the addresses of each node that has a speaker's Pod
  * @param services the Services whose Pods are marked

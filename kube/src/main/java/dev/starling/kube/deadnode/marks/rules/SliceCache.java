@@ -7,7 +7,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The slices that the next marks are chosen from. They are listed on demand, not watched. */
+/**
+ * The EndpointSlices from which the leader chooses the Pods of a dead node to mark as not ready.
+ * They are listed on demand and not watched, so they cost no memory while all nodes live.
+ *
+ * <p>One list serves a series of marks, but only for 3 s, and only if it was requested after the
+ * node's last sign of life. An older list could show another endpoint that has gone since, and a
+ * Service's last Pod would then be marked.
+ *
+ * <p>The API server may have died with the node. After a failed list or mark, the next list waits
+ * for a growing time, and opens a new connection ({@code
+ * MarkerTest#aFailedWriteIsRepeatedAndARefusedOneIsReported}).
+ */
 final class SliceCache {
   /** How long a list may serve after it has arrived. */
   private static final long FRESH_MILLIS = 3_000;

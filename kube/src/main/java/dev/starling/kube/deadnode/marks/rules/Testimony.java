@@ -2,7 +2,13 @@ package dev.starling.kube.deadnode.marks.rules;
 
 import java.util.stream.Stream;
 
-/** A speaker's answer to the leader's question about a host. */
+/**
+ * A speaker's answer when the leader asks whether it finds a host silent too.
+ *
+ * <p>The leader n1 may get no answer from n3 only because the path between them has failed. So it
+ * marks n3's Pods as not ready only if another speaker says {@link #SILENT}, and none says {@link
+ * #ALIVE} or {@link #PAUSED}. The other answers confirm nothing.
+ */
 public enum Testimony {
   /** The host has just left all probes unanswered. */
   SILENT("silent"),

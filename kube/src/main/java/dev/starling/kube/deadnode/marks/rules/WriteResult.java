@@ -1,6 +1,10 @@
 package dev.starling.kube.deadnode.marks.rules;
 
-/** How an attempt to mark a Pod has ended. */
+/**
+ * How an attempt to mark a dead node's Pod as not ready has ended. {@link Marker} acts on it: it
+ * follows a mark that was written, repeats one that failed, and reports a refusal as a problem,
+ * since a retry would be refused too. The metrics count each result.
+ */
 public enum WriteResult {
   MARKED("marked"),
   /** The log-only mode has skipped the write. */

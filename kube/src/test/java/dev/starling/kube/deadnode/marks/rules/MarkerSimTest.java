@@ -99,8 +99,12 @@ class MarkerSimTest {
       }
       case 1, 2 -> {
         int lost = random.nextInt(3);
-        node.standing = new Authority(lost != 0, lost != 1, lost != 2);
-        simulation.after(duration, () -> node.standing = new Authority(true, true, true));
+        node.authority = new Authority(lost != 0, lost != 1, lost != 2);
+        simulation.after(
+            duration,
+            () ->
+                node.authority =
+                    new Authority(/* leader= */ true, /* majority= */ true, /* permit= */ true));
       }
       case 3 -> {
         node.blind = true;

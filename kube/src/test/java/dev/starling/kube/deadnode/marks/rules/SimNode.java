@@ -61,7 +61,7 @@ final class SimNode {
   Fault fault = Fault.NONE;
   List<String> view = List.of();
   List<Slice> listed = List.of();
-  Authority standing = new Authority(true, true, true);
+  Authority authority = new Authority(/* leader= */ true, /* majority= */ true, /* permit= */ true);
   long dueMillis;
   long pausedPortUntilMillis;
 

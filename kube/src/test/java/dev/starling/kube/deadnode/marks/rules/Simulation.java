@@ -198,7 +198,7 @@ final class Simulation {
         () -> {
           Marker marker = node.marker;
           if (node.dueMillis == due && marker != null && node.runs()) {
-            marker.advance(node.standing, nanos()).forEach(action -> perform(node, action));
+            marker.advance(node.authority, nanos()).forEach(action -> perform(node, action));
             wake(node, marker.restMillis(nanos()));
           }
         });
@@ -339,9 +339,10 @@ final class Simulation {
         slice ->
             slice.endpoints().stream().anyMatch(it -> it.ready() && node.view.contains(it.node()));
     Map<String, Boolean> rules = new TreeMap<>();
-    rules.put("the leader marks", node.view.getFirst().equals(node.name) && node.standing.leader());
-    rules.put("with a majority", node.standing.majority() && 2 * node.view.size() > nodes.size());
-    rules.put("with a permit", node.standing.permit());
+    rules.put(
+        "the leader marks", node.view.getFirst().equals(node.name) && node.authority.leader());
+    rules.put("with a majority", node.authority.majority() && 2 * node.view.size() > nodes.size());
+    rules.put("with a permit", node.authority.permit());
     rules.put("within a minute", millis - absence.sinceMillis <= 61_000);
     rules.put("the host answers no peer", millis - absence.answeredPeerMillis > 1_500);
     rules.put("the host would have answered", !named(mark.node()).firewalled);
