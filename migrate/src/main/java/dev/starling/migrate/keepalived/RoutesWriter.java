@@ -3,6 +3,7 @@ package dev.starling.migrate.keepalived;
 import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.migrate.keepalived.KeepalivedService.Member;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -113,7 +114,8 @@ final class RoutesWriter {
     if (count == ROUTES_MAX) {
       return "Starling sets at most " + ROUTES_MAX + " routes";
     }
-    ServiceRoute read = Validator.route(ips, yaml(route));
+    ServiceRoute read =
+        ServiceRouteSettings.of(Validator.serviceWithRoute(ips, yaml(route))).getFirst();
     if (!written.computeIfAbsent(read.key(), _ -> read.text()).equals(read.text())
         || !own.add(read.key())) {
       return "another route has the same destination, metric and table";

@@ -1,10 +1,9 @@
 package dev.starling.migrate.keepalived;
 
-import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Fault;
+import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.Surroundings;
-import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +44,10 @@ final class Validator {
     return (key.startsWith("routes") ? "the route" : key) + " " + fault.problem();
   }
 
-  /** Reads a route that has no fault. */
-  static ServiceRoute route(List<String> ips, String route) {
+  /** Reads a service with one route that has no fault. */
+  static ServiceSettings serviceWithRoute(List<String> ips, String route) {
     var config = ConfigFile.read(withRoute(ips, route), Surroundings.named("n")).config();
-    return ServiceRouteSettings.of(Objects.requireNonNull(config).services().getFirst()).getFirst();
+    return Objects.requireNonNull(config).services().getFirst();
   }
 
   private static String withRoute(List<String> ips, String route) {
