@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Description;
 import dev.starling.core.PeerMessage;
+import dev.starling.core.announce.provider.ProviderRoutes;
 import dev.starling.core.connections.balance.OfferField;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.PeerMessageCodec;
@@ -81,7 +82,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.CUT_OFF + " says that the sender was cut off");
     lines.add("field " + FieldCodec.PATHS + " has the token of the path probes");
     lines.add("field " + OfferField.TYPE + " has the offers to serve balanced IPs");
-    lines.add("field " + FieldCodec.PROVIDER_CALLS + " has the calls to a provider");
+    lines.add("field " + ProviderRoutes.FIELD_TYPE + " has the calls to a provider");
     lines.add("field " + FieldCodec.NOT_SERVING + " has the absent nodes that do not serve");
     lines.add("field " + FieldCodec.VOTE_ONLY + " marks a member that only votes");
     lines.add("field " + FieldCodec.HELD_IPS + " has the primaries");
@@ -95,6 +96,9 @@ class WireProtocolTest {
     for (Field constant : FieldCodec.class.getFields()) {
       types.put(constant.getName(), constant.getInt(null));
     }
+
+    types.put("the offers", OfferField.TYPE);
+    types.put("the calls to a provider", ProviderRoutes.FIELD_TYPE);
 
     assertThat(types).containsEntry("LINK_REPORTS", FieldCodec.LINK_REPORTS);
     assertThat(types.values()).as("the types %s", types).doesNotHaveDuplicates();

@@ -17,7 +17,6 @@ import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
-import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
@@ -49,13 +48,16 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
 
   private static final int RUNNING_MAX = 8;
 
+  /** The type of the field with a member's calls in a description. */
+  public static final int FIELD_TYPE = 20;
+
   private final StepContext step;
   private final LocalNode local;
   private final OwnershipReconciler ownership;
   private final Tenures tenures;
   private final Predicate<String> isInGrace;
   private final PeerField<SortedMap<ServiceIp, CallReport>> peers =
-      new PeerField<>(FieldCodec.PROVIDER_CALLS, CallReport::parse, null);
+      new PeerField<>(FIELD_TYPE, CallReport::parse, null);
   private final SortedMap<ServiceIp, ProvidedIp> ips = new TreeMap<>();
   private final Set<ServiceIp> running = new HashSet<>();
 
@@ -282,7 +284,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
 
   @Override
   public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
-    sink.accept(FieldCodec.PROVIDER_CALLS, field);
+    sink.accept(FIELD_TYPE, field);
   }
 
   @Override

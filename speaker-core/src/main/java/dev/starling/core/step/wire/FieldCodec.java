@@ -52,10 +52,7 @@ public final class FieldCodec {
   /** The field with the token of a member's path probes, and the IPs that it drains. */
   public static final int PATHS = 16;
 
-  // Type 17 belongs to an optional feature, which declares it in its own package.
-
-  /** The field with a member's calls to a provider's API. */
-  public static final int PROVIDER_CALLS = 20;
+  // Types 17 and 20 belong to optional features, which declare them in their own packages.
 
   /** The field with the absent speakers whose nodes have failed a member's service probes. */
   public static final int NOT_SERVING = 25;
