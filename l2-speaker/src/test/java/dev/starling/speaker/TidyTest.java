@@ -182,7 +182,7 @@ class TidyTest {
         .toList();
   }
 
-  private static List<Path> sources() throws IOException {
+  static List<Path> sources() throws IOException {
     Path root = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(root.resolve("l2-speaker"))) {
       root = Objects.requireNonNull(root.getParent(), "not inside of the repository");
