@@ -100,8 +100,10 @@ public final class NextHops implements AutoCloseable {
     return resolve(route.link(), Objects.requireNonNullElse(route.gateway(), to));
   }
 
-  /** Whether the kernel knows a neighbour's hardware address. If in doubt, it begins to ask. */
-  public boolean isResolved(int link, ServiceIp neighbour) throws IOException {
+  /**
+   * Returns whether the kernel knows a neighbour's hardware address. If in doubt, it begins to ask.
+   */
+  public boolean tryResolve(int link, ServiceIp neighbour) throws IOException {
     return resolve(link, neighbour) != null;
   }
 

@@ -90,7 +90,7 @@ final class Shrinker {
         List<List<Integer>> chunk = units.subList(Math.max(0, end - size), end);
         Set<Integer> without = new HashSet<>(removed);
         chunk.forEach(without::addAll);
-        if (accepts(withLines(tidy(lines, without)))) {
+        if (tryAdopt(withLines(tidy(lines, without)))) {
           removed = without;
           chunk.clear();
         }
@@ -131,23 +131,23 @@ final class Shrinker {
   private void trimWaits() {
     List<Line> lines = best.lines();
     if (!lines.isEmpty() && (lines.getLast() instanceof Line.Wait || isMode(lines.getLast()))) {
-      accepts(withLines(lines.subList(0, lines.size() - 1)));
+      tryAdopt(withLines(lines.subList(0, lines.size() - 1)));
     }
     lines = best.lines();
     if (!lines.isEmpty() && lines.getFirst() instanceof Line.Wait) {
-      accepts(withLines(lines.subList(1, lines.size())));
+      tryAdopt(withLines(lines.subList(1, lines.size())));
     }
   }
 
   private void simplifySettings() {
     for (Option option : Option.values()) {
-      accepts(with(best.setup().without(option), best.simulation()));
+      tryAdopt(with(best.setup().without(option), best.simulation()));
     }
     for (Feature feature : Feature.values()) {
       Set<Feature> features = new HashSet<>(best.simulation().features());
       // Without that feature the script would run twice, with other settings.
       if (feature != Feature.ONE_SERVICE && features.remove(feature)) {
-        accepts(with(best.setup(), new Simulation(features, best.simulation().timing())));
+        tryAdopt(with(best.setup(), new Simulation(features, best.simulation().timing())));
       }
     }
     Setup now = best.setup();
@@ -166,7 +166,7 @@ final class Shrinker {
                 prefer,
                 now.webFailback(),
                 now.dnsFailback()))
-        .filter(setup -> accepts(with(setup, best.simulation())))
+        .filter(setup -> tryAdopt(with(setup, best.simulation())))
         .findFirst()
         .ifPresent(_ -> simplifySettings());
   }
@@ -179,7 +179,7 @@ final class Shrinker {
     return new Script(setup, best.pace(), simulation, best.expected(), best.lines());
   }
 
-  private boolean accepts(Script candidate) {
+  private boolean tryAdopt(Script candidate) {
     if (candidate.equals(best) || tried.contains(candidate) || !isValid(candidate)) {
       return false;
     }

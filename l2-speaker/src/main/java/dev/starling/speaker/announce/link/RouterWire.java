@@ -65,7 +65,7 @@ final class RouterWire implements RouterUpdate.Wire {
   }
 
   @Override
-  public boolean isResolved() {
+  public boolean pollResolution() {
     if (neighbours != null) {
       neighbours.read((ip, found) -> mac = ip.equals(router) ? found : mac);
     }
@@ -86,7 +86,7 @@ final class RouterWire implements RouterUpdate.Wire {
     endTest();
     LinkInfo link = port.info();
     MacAddress own = link.mac();
-    MacAddress to = isResolved() ? mac : null;
+    MacAddress to = pollResolution() ? mac : null;
     // The router must have the same route for both sources.
     var beside = port.subnetAddresses().stream().filter(it -> it.subnet().contains(ip)).findFirst();
     if (to == null

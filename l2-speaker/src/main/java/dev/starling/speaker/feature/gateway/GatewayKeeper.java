@@ -249,7 +249,7 @@ final class GatewayKeeper implements AutoCloseable {
    * answer a probe from 0.0.0.0, and the kernel learns from that reply too.
    */
   private boolean solicit(Hop hop, Card card) throws IOException {
-    boolean resolved = neighbours.isResolved(hop.link(), hop.gateway());
+    boolean resolved = neighbours.tryResolve(hop.link(), hop.gateway());
     MacAddress mac = card.mac();
     if (mac != null
         && !hop.gateway().isIpv6()
@@ -262,7 +262,7 @@ final class GatewayKeeper implements AutoCloseable {
       LockSupport.parkNanos(ANSWER_NANOS);
     }
     // Without NET_ADMIN the refused route names the cause.
-    return neighbours.isResolved(hop.link(), hop.gateway()) || isDenied();
+    return neighbours.tryResolve(hop.link(), hop.gateway()) || isDenied();
   }
 
   /**
@@ -272,7 +272,7 @@ final class GatewayKeeper implements AutoCloseable {
   private long timeSilence(Hop hop, Card card) throws IOException {
     if (card.mac() == null
         || !card.running()
-        || neighbours.isResolved(hop.link(), hop.gateway())
+        || neighbours.tryResolve(hop.link(), hop.gateway())
         || isDenied()) {
       silentSinceNanos.remove(hop);
       return 0;

@@ -36,7 +36,10 @@ public final class RouterUpdate {
     /** Asks for the router's MAC address, from the node's own address. */
     void resolve();
 
-    boolean isResolved();
+    /**
+     * Reads the replies to {@link #resolve}, and returns whether the router's MAC address is known.
+     */
+    boolean pollResolution();
 
     void request(ServiceIp ip);
 
@@ -93,7 +96,7 @@ public final class RouterUpdate {
       wire.resolve();
       resolveNanos = Instants.after(nowNanos, RESOLVE_MILLIS);
     }
-    if (wire.isResolved()) {
+    if (wire.pollResolution()) {
       while (!pending.isEmpty() && pace.take(nowNanos)) {
         ServiceIp ip = pending.removeFirst();
         if (wire.owns(ip)) {

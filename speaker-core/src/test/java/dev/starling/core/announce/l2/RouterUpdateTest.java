@@ -100,7 +100,7 @@ class RouterUpdateTest implements RouterUpdate.Wire {
   }
 
   @Override
-  public boolean isResolved() {
+  public boolean pollResolution() {
     return present;
   }
 
