@@ -81,9 +81,9 @@ public record PingPlan(Map<ServiceIp, Set<Subnet>> sources, List<ObjectName> bey
   }
 
   private static List<String> rangesOf(KubeService service) {
-    List<String> ranges = service.traffic().sourceRanges();
+    String ranges = service.traffic().sourceRanges();
     String annotation = service.annotations().getOrDefault(ModelRules.SOURCE_RANGES_ANNOTATION, "");
-    String text = ranges.isEmpty() ? annotation : String.join(",", ranges);
+    String text = ranges == null ? annotation : ranges;
     return text.isBlank() ? List.of() : List.of(text.split(",", RANGES_MAX + 1));
   }
 

@@ -91,6 +91,6 @@ public final class ServiceProbePlanner {
 
   /** Whether the Service treats clients by source address, so that probes are not comparable. */
   private static boolean dependsOnSource(KubeService service) {
-    return !service.traffic().sourceRanges().isEmpty() || service.traffic().clientAffinity();
+    return service.traffic().sourceRanges() != null || service.traffic().clientAffinity();
   }
 }

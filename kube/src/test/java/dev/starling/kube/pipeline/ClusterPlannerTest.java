@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterPlannerTest {
   private static final Port HTTPS = new Port(/* udp= */ false, 443);
   private static final ServiceTraffic STICKY =
-      new ServiceTraffic(List.of(HTTPS), /* clientAffinity= */ true, List.of());
+      new ServiceTraffic(List.of(HTTPS), /* clientAffinity= */ true, null);
   private static final String POOLS =
       """
       keyFile: key
@@ -459,12 +459,12 @@ class ClusterPlannerTest {
         serving(
             "Cluster",
             new ServiceTraffic(
-                List.of(new Port(true, 53), HTTPS, new Port(false, 80)), false, List.of()),
+                List.of(new Port(true, 53), HTTPS, new Port(false, 80)), false, null),
             ServicePods.USUAL));
     var port = new ServicePort(ServiceIp.of("192.0.2.130"), 443);
     assertThat(changes.getLast().probes().targets())
         .isEqualTo(Map.of(port, target(null, ServiceProbePlan.Pods.LOCAL)));
-    var restricted = new ServiceTraffic(List.of(HTTPS), false, List.of("10.0.0.0/8"));
+    var restricted = new ServiceTraffic(List.of(HTTPS), false, "10.0.0.0/8");
     for (ServiceTraffic traffic : List.of(restricted, STICKY)) {
       planner.accept(serving("Cluster", traffic, ServicePods.USUAL));
       assertThat(changes.getLast().probes().targets())

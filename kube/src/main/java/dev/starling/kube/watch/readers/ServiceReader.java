@@ -28,10 +28,10 @@ import tools.jackson.core.JsonParser;
 public final class ServiceReader implements ObjectReader<KubeService> {
   private static final int PORT_MAX = 65_535;
   private static final long FIELDS_BYTES = 40;
-  private static final long TRAFFIC_BYTES = 48;
-  private static final long PORT_BYTES = 28;
+  private static final long LIST_BYTES = 44;
+  private static final long PORT_BYTES = 4;
 
-  private final Interner<ServiceTraffic> sharedTraffic = new Interner<>();
+  private final Interner<List<ServiceTraffic.Port>> sharedPorts = new Interner<>();
   private final Interner<String> shared = new Interner<>();
   private final Binder<Service> binder;
 
@@ -78,7 +78,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     if (!spec.type.equals("LoadBalancer")) {
       return metadata.with(null);
     }
-    ServiceTraffic traffic = sharedTraffic.one(trafficOf(spec));
+    ServiceTraffic traffic = trafficOf(spec);
     int healthCheckPort = Objects.requireNonNullElse(spec.healthCheckNodePort, 0);
     List<String> ingress = service.status.loadBalancer.ingress.stream().map(Ingress::ip).toList();
     return metadata.with(
@@ -101,20 +101,27 @@ public final class ServiceReader implements ObjectReader<KubeService> {
             + (spec.loadBalancerClass == null ? 0 : Weight.of(spec.loadBalancerClass)));
   }
 
-  private static ServiceTraffic trafficOf(Spec spec) {
-    return new ServiceTraffic(
-        spec.ports.stream().map(Port::kept).filter(Objects::nonNull).toList(),
-        /* clientAffinity= */ spec.sessionAffinity.equals("ClientIP"),
-        spec.loadBalancerSourceRanges);
+  private ServiceTraffic trafficOf(Spec spec) {
+    List<ServiceTraffic.Port> ports =
+        spec.ports.stream().map(Port::kept).filter(Objects::nonNull).toList();
+    List<String> ranges = spec.loadBalancerSourceRanges;
+    var traffic =
+        new ServiceTraffic(
+            sharedPorts.one(ServiceTraffic.compact(ports)),
+            /* clientAffinity= */ spec.sessionAffinity.equals("ClientIP"),
+            ranges.isEmpty() ? null : String.join(",", ranges));
+    return traffic.equals(ServiceTraffic.NONE) ? ServiceTraffic.NONE : traffic;
   }
 
-  /** Only a small instance is free when shared, which bounds the heap that goes uncounted. */
+  /** Only a short list of ports is free when shared, which bounds the heap that goes uncounted. */
   private long bytesOf(ServiceTraffic traffic) {
     if (traffic.equals(ServiceTraffic.NONE)) {
       return 0;
     }
-    long own =
-        TRAFFIC_BYTES + PORT_BYTES * traffic.ports().size() + Weight.of(traffic.sourceRanges());
-    return FIELDS_BYTES + (own <= Weight.OBJECT && sharedTraffic.isShared(traffic) ? 0 : own);
+    long ports = LIST_BYTES + PORT_BYTES * traffic.ports().size();
+    String ranges = traffic.sourceRanges();
+    return FIELDS_BYTES
+        + (ports <= Weight.OBJECT && sharedPorts.isShared(traffic.ports()) ? 0 : ports)
+        + (ranges == null ? 0 : Weight.of(ranges));
   }
 }

@@ -68,7 +68,7 @@ class BalancedPlanTest {
   }
 
   private static Snapshot localWithPods(int pods) {
-    var http = new ServiceTraffic(List.of(new Port(false, 80)), false, List.of());
+    var http = new ServiceTraffic(List.of(new Port(false, 80)), false, null);
     return serving("Local", http, ServicePods.USUAL.withReady(false, Map.of("n1", pods)));
   }
 

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ServiceReaderTest {
@@ -52,8 +54,7 @@ class ServiceReaderTest {
                     new TreeMap<>(Map.of("app", "web", "tier", "front")),
                     new TreeMap<>(Map.of("starling.dev/policy", "unique")),
                     List.of("192.0.2.10", "", "", "2001:db8::10"),
-                    new ServiceTraffic(
-                        List.of(new ServiceTraffic.Port(false, 80)), false, List.of()),
+                    new ServiceTraffic(List.of(new ServiceTraffic.Port(false, 80)), false, null),
                     0,
                     ServicePods.USUAL),
                 read.bytes(),
@@ -102,6 +103,32 @@ class ServiceReaderTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 List.of()));
+  }
+
+  @Test
+  void portsKeepTheirOrderAndProtocolUpToOneBeyondTheLimit() {
+    List<ServiceTraffic.Port> ports =
+        IntStream.range(0, 2 * ServiceTraffic.PORTS_MAX)
+            .mapToObj(i -> new ServiceTraffic.Port(i % 3 == 0, 65_535 - i))
+            .toList();
+    String json =
+        ports.stream()
+            .map(
+                it ->
+                    "{'protocol': '%s', 'port': %s}"
+                        .formatted(it.udp() ? "UDP" : "TCP", it.number()))
+            .collect(
+                Collectors.joining(
+                    ",",
+                    "{'metadata': {'name': 'a'}, 'spec': {'type': 'LoadBalancer', 'ports': [",
+                    "]}}"));
+
+    ApiObject<KubeService> read =
+        Objects.requireNonNull(Reading.object(READER, Reading.quoted(json)));
+
+    assertThat(Objects.requireNonNull(read.kept()).traffic().ports())
+        .isEqualTo(ports.subList(0, ServiceTraffic.PORTS_MAX + 1));
+    assertThat(read.bytes()).isLessThan(5_000);
   }
 
   @Test

@@ -57,8 +57,8 @@ final class StoredServices {
     if (traffic.clientAffinity()) {
       all.put(AFFINITY, "ClientIP");
     }
-    if (!traffic.sourceRanges().isEmpty()) {
-      all.put(SOURCE_RANGES, String.join(",", traffic.sourceRanges()));
+    if (traffic.sourceRanges() != null) {
+      all.put(SOURCE_RANGES, traffic.sourceRanges());
     }
     if (service.healthCheckPort() != 0) {
       all.put(HEALTH_CHECK_PORT, String.valueOf(service.healthCheckPort()));
@@ -86,12 +86,12 @@ final class StoredServices {
   /** Returns the Service that was stored, from one that was read with all stored annotations. */
   static KubeService restore(KubeService read) {
     SortedMap<String, String> rest = new TreeMap<>(read.annotations());
-    String ranges = rest.remove(SOURCE_RANGES);
+
     var traffic =
         new ServiceTraffic(
             ports(rest.remove(PORTS)),
             /* clientAffinity= */ rest.remove(AFFINITY) != null,
-            ranges == null ? List.of() : List.of(ranges.split(",", -1)));
+            rest.remove(SOURCE_RANGES));
     int healthCheckPort = portOf(rest.remove(HEALTH_CHECK_PORT));
     var pods =
         new ServicePods(
