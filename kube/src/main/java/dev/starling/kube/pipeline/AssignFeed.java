@@ -35,7 +35,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the allocator its role, the pools of the settings and the facts of each live snapshot. */
+/**
+ * Starts the allocator, which gives Services their IPs, and passes it what only the speaker knows:
+ * its role, the accepted pools and the facts of each live snapshot. These arrive on different
+ * threads, some before there is a connection, so this class keeps the latest of each. Without it no
+ * Service would get an IP from this node.
+ *
+ * <p>The role follows the view. If n1, n2 and n3 have joined in that order, n1 leads and assigns.
+ * n2 is the <i>standby</i>, which also watches, and assigns if n1 fails to. n3 opens no watch, so
+ * the allocator's load on the API server does not grow with the cluster. {@code
+ * AssignFeedTest.onlyTheTwoOldestMembersHaveARole} shows that.
+ *
+ * <p>The allocator gets the pools without the edits that the speakers have refused. Otherwise it
+ * could assign an IP that no speaker announces.
+ */
 public final class AssignFeed implements AutoCloseable {
   private final String node;
   private final long nodeHash;

@@ -20,7 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Supplies the objects for BGP: from the API server, and until it answers from the cache file. */
+/**
+ * Supplies the planner with the objects for BGP, such as peers, advertisements and passwords: from
+ * the API server, and until that answers from a cache file. Without them the speaker would know its
+ * IPs, but no router that the cluster names for them.
+ *
+ * <p>Suppose that n1's speaker restarts while the API server is away. Its watches deliver nothing,
+ * so after a second this class delivers what the last speaker has stored, and n1 announces its
+ * routes again. The cached objects never replace live ones. These watches are separate from those
+ * of the Services, so the first snapshot waits for them in {@link #awaitFirst}.
+ */
 final class BgpFeed implements AutoCloseable {
   private static final long CACHE_PAUSE_MILLIS = 1_000;
   private static final long FIRST_WAIT_MILLIS = 1_000;

@@ -58,8 +58,19 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The connection to the API server: the watches, the writer and the cache file, which start and
- * stop together.
+ * Starts and stops all that a speaker does at the API server: the watches, the writers of status
+ * objects and Events, the allocator and the cache files. They share one {@link ApiConnection}. Each
+ * snapshot of the cluster reaches the planner through this class, and the owners of the Services
+ * return through it to the writers. Without it the speaker would learn of no Service and no peer.
+ *
+ * <p>A speaker must also run while the control plane is down. So {@link #start} does not block, a
+ * missing credentials file is tried again, and the cached snapshot is planned from if the API
+ * server has not answered after 2 s. That snapshot may be old, so the allocator and the observers
+ * never get it. Every method may be called before there is a connection. The latest owners are kept
+ * for that case, or the writer would know none until the next election.
+ *
+ * <p>SIGTERM may arrive during the start. One lock lets the parts begin all together or not at all,
+ * so no watch outlives {@link #close}. {@code ClusterConnectionIT} shows that.
  */
 public final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);

@@ -69,12 +69,20 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Plans from the latest snapshot of the cluster, on one thread. It passes the peers to the
- * membership, the plan to the loop, and the owners to the writer.
+ * Turns the latest snapshot of the cluster into what the speaker acts on: the peers for the
+ * membership, and the plan of IPs and candidate nodes for the core. It also passes the elected
+ * owners to the writer of status objects. Without it no change of a Service, Node or pool would
+ * reach the election.
  *
- * <p>A speaker joins only when the cluster lists a Pod for its node. Its peers would not count it
- * otherwise, and with a wrong Pod list each speaker would be alone. It drains if that Pod goes
- * away.
+ * <p>The planners that it calls are pure. This class gives them their order, and runs them on one
+ * thread. If several snapshots arrive during one plan, it plans only the last, so a burst of
+ * changes builds no backlog. A plan that equals the previous one is not passed on.
+ *
+ * <p>A speaker joins the group only when the cluster lists a Pod for its node, and only after it
+ * has passed on its peers. Suppose that the Pod selector is wrong. n1 and n2 would know no peer,
+ * and each would form a group of its own and answer for the same IPs. So both wait, and report why.
+ * If the Pod goes away later, the speaker hands its IPs over. {@code ClusterPlannerTest} shows
+ * these rules.
  */
 public final class ClusterPlanner {
 

@@ -16,7 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kubernetes Service, whether or not it is announced.
+ * A Kubernetes Service as {@code starling why} explains it, whether or not it is announced.
+ *
+ * <p>The core knows only the IPs in its plan. Without this record, a question about a Service that
+ * has no IP, no pool or another class would find nothing, although that is when an operator asks.
+ * {@link ClusterPlanner#services} builds the list on request, from the last plan.
  *
  * @param ips as its status spells them
  * @param reason why the plan leaves it out; empty if it does not

@@ -12,8 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds {@link Evictions} while this node is cordoned. Only the slices of load balancers cause a
- * new plan, so it reads those of all Services at intervals.
+ * Notices that {@code kubectl drain} evicts the Pods of this node, and then asks for a new plan, in
+ * which the node's IPs leave.
+ *
+ * <p>A drain and a mere cordon look the same on the Node. An IP whose move breaks sessions stays
+ * through a cordon, and leaves only when {@link Evictions} finds that the Pods are going. Suppose
+ * that n1 is drained, and none of its Pods belongs to a load balancer. Only the EndpointSlices of
+ * load balancers cause a new plan, so nothing would look at n1 again. It would keep the IP until it
+ * is switched off, and the clients would see a failover. So while this node is cordoned, this class
+ * reads the slices of all Services every 200 ms.
+ *
+ * <p>It ignores the slices of Pods in the host's network. {@code
+ * ProxyChecksTest.anIpLeavesACordonedNodeAtOnceOnlyIfNoClientNotices} shows a cordon and a drain.
  */
 public final class EvictionWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EvictionWatch.class);

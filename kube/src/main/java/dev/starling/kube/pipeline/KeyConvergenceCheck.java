@@ -4,8 +4,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Checks whether every member holds the newest key. A check that throws counts as "no", so that no
- * key is rotated.
+ * Tells the automatic rotation of the cluster key, at intervals, whether every member holds the
+ * newest key. The leader writes a new key only after a yes, so without this check no key would be
+ * rotated.
+ *
+ * <p>A check that throws counts as a no. The writer keeps the last answer, so an earlier yes would
+ * otherwise stay in force, and the leader could rotate again while n3 still lacks the previous key.
+ * {@code KeyConvergenceCheckTest} shows that.
  *
  * @param settled the check
  * @param told receives each result

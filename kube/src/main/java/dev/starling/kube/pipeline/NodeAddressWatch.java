@@ -9,11 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a speaker whose node has a new address. Peers use the address that the cluster reports, and
- * the kubelet passes it to a container only at start-up.
+ * Ends a speaker whose node has a new address, so that the kubelet restarts it with that address.
+ *
+ * <p>Suppose that DHCP gives n1 another address. n2 and n3 send to the one that the cluster
+ * reports. n1's speaker is still bound to the old one, because the kubelet passes the address to a
+ * container only at its start. Without this class n1 would stay outside the group until someone
+ * restarted it.
  *
  * <p>The watch waits until the cluster reports the new address, because an earlier restart would
- * bring the old one back. An address that is only missing ends nothing.
+ * bring the old one back. An address that is only missing ends nothing. See {@code
+ * ClusterPlannerTest.aSpeakerEndsOnceWhenTheClusterTellsOfItsNodesNewAddress}.
  */
 public final class NodeAddressWatch {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAddressWatch.class);
@@ -63,7 +68,11 @@ public final class NodeAddressWatch {
     }
   }
 
-  /** What is known at a start may be older than {@code bind}: that would end each life anew. */
+  /**
+   * Whether {@code told} has replaced the bound address. The first snapshot may be older than this
+   * speaker, and still name the previous address. If that ended the speaker, it would end each
+   * restarted one too. So the cluster must have named the bound address once, or that must be gone.
+   */
   private boolean isSuccessor(ServiceIp told) {
     return isHere.test(told.address()) && (agreedOnce || !isHere.test(bind.address()));
   }

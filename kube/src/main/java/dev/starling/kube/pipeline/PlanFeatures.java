@@ -18,7 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The optional features that add to the plan. No other shared class of this module names one. */
+/**
+ * The list of the optional features that add to the plan on Kubernetes. Each method asks all of
+ * them, and joins their answers.
+ *
+ * <p>No other shared class of this module names one, so a feature is added or removed by one entry
+ * in {@link #ALL}. A feature that is not listed has no effect: the watches drop its annotations,
+ * and no plan has its rules.
+ */
 public final class PlanFeatures {
   static final List<PlanFeature> ALL =
       List.of(new SpreadPlanFeature(), new BalancePlanFeature(), new GatewayPlanFeature());

@@ -19,7 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one plan is made from.
+ * What one plan is made from: the cluster's objects and the rules of the settings, after the review
+ * of edits. {@link ClusterPlanner} asks a {@link Source} for them before each plan.
+ *
+ * <p>Suppose that a typo breaks a pool's range. The API server stores it, and a plan from the
+ * objects as written would make every node drop the pool's IPs. {@link #reviewedBy} puts the last
+ * accepted version in its place: in the snapshot, in the objects for BGP and in the pools of the
+ * settings. It gives the allocator the same pools, so that this assigns no IP that the plan would
+ * leave out.
  *
  * @param refused the changes of BGP objects that {@code bgp} lacks
  */

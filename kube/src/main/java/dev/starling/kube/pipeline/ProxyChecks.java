@@ -27,7 +27,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Plans this node's demotions, and asks its service proxy for as long as {@link ProxyWaits} wait.
+ * Asks this node's service proxy, usually kube-proxy, whether it forwards to a new Pod, and has the
+ * plan renewed when it does.
+ *
+ * <p>Suppose that the first Pod of a Service with {@code externalTrafficPolicy: Local} becomes
+ * ready on n1. kube-proxy may write its rules a second later, and if n1 took the IP at once, it
+ * would drop the clients' packets. So n1 is <i>demoted</i> meanwhile: it ranks after the other
+ * candidates. {@link DemotionPlanner} and {@link ProxyWaits} decide that, but they are pure. This
+ * class polls the Service's {@code healthCheckNodePort} for them every 50 ms, on a thread of its
+ * own. No Kubernetes object changes when the proxy is ready or the wait runs out, so without this
+ * class no new plan would end the demotion.
+ *
+ * <p>It does the same for the {@link FlowWaits} of an IP that several nodes serve. See {@code
+ * ProxyChecksTest.theNodeRanksLastUntilItsProxyHasTheNewPod}.
  */
 public final class ProxyChecks implements AutoCloseable {
   private static final long PAUSE_MILLIS = 50;

@@ -17,7 +17,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Records in the cluster which Services this node announces by BGP. Thread-safe. */
+/**
+ * Records in the cluster which Services this node announces by BGP, as ServiceBGPStatus objects and
+ * Events. Without it the routes would work, but {@code kubectl} would not show which nodes announce
+ * a Service.
+ *
+ * <p>The writer needs three things that arrive on different threads and in any order: the routes
+ * from the core, the Services' UIDs from a snapshot, and the members of the view. This class keeps
+ * the latest of each, and passes them on once it has all. It does so on another thread, because the
+ * core's loop must not wait for thousands of routes to be converted.
+ *
+ * <p>A node that dies cannot remove its objects. So every 5 s this class has the writer look for
+ * those of nodes outside the view, which the leader removes. Thread-safe.
+ */
 final class RouteRecorder {
   private static final long ORPHAN_WATCH_MILLIS = 5_000;
 

@@ -11,7 +11,17 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the core whether the API server is heard, and when the cluster last changed. */
+/**
+ * Tells the core whether the API server is heard, and when the cluster last changed.
+ *
+ * <p>Suppose that n1 loses the API server, and a Service's Pods then move to n2. By its old plan n1
+ * still owns the IP, and by the new one n2 does. The core's {@code StalePlans} makes n1 yield, but
+ * a plan does not show its age. Without these reports n1 could not tell a quiet cluster from a lost
+ * connection, and both nodes would answer for the IP.
+ *
+ * <p>A response counts only while the watches work, since a server that refuses them brings no
+ * changes. {@code SourceMonitorTest} shows that, and that only news is posted.
+ */
 final class SourceMonitor {
   /** Each post costs the core a step, so the news of this time are posted together. */
   static final long GATHER_MILLIS = 250;

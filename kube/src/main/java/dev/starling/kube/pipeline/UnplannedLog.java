@@ -11,8 +11,14 @@ import java.util.function.LongSupplier;
 import org.slf4j.event.Level;
 
 /**
- * Logs each object that is not announced, once while the cause lasts and within a rate limit. The
- * status lists all of them.
+ * Logs why an object is not announced as it asks, such as a Service outside every pool. Without
+ * these lines the log would give no cause for a silent IP.
+ *
+ * <p>Each plan lists all such objects again, and a busy cluster has many plans a second. So an
+ * entry is logged once while its cause lasts. A tenant may also change a bad value all the time,
+ * which makes a new entry each time. So at most {@value #LINES_MAX} are logged in a minute, the
+ * faults first, and one more line points to the status, which lists them all. {@code
+ * UnplannedLogTest} shows each rule.
  */
 final class UnplannedLog {
   /** Lines in a minute. */

@@ -4,7 +4,13 @@ import dev.starling.kube.model.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object as read from the API server.
+ * An object as read from the API server: its name and version, and the few fields that a speaker
+ * keeps. An {@link ObjectReader} makes it, and a watch passes it to the store of its kind.
+ *
+ * <p>An object that is irrelevant or omitted still has this record, without content. If a Service
+ * stops being a load balancer, for example, the store needs its name to drop the earlier state, and
+ * the watch needs its version to resume after it. An omitted object has a fault, so that the
+ * operator learns why it has no effect. The size lets the store stay within its share of the heap.
  *
  * @param name empty if the object is {@link ReadFault#UNREADABLE}
  * @param version its {@code resourceVersion}

@@ -7,7 +7,14 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The {@code Status} of a failed request.
+ * The {@code Status} of a failed request, from the body of a response or from the error event of a
+ * watch. The caller chooses by its code what to do next. After {@link #GONE}, for example, a watch
+ * must list again, or it would ask for the expired version forever.
+ *
+ * <p>The text goes into the log and the speaker's status. A proxy may answer with a whole page of
+ * HTML, and a message may quote what a user wrote. So the text is cut to one short line without
+ * control characters, which could forge log lines or drive a terminal. See {@code
+ * AnswersTest.aRefusalIsOneShortLineWhateverItsBody}.
  *
  * @param code the HTTP status, or 0 if it is missing
  * @param text one line of at most {@value #TEXT_LENGTH} characters

@@ -3,7 +3,16 @@ package dev.starling.kube.client.json;
 import java.io.IOException;
 import tools.jackson.core.JsonParser;
 
-/** Reads an event, whose type comes before its object. */
+/**
+ * Reads the two fields of one watch event, {@code type} and {@code object}, for {@link
+ * WatchEvent#read}. Without it a watch could not tell a change from a deletion.
+ *
+ * <p>The type says what the object is: one of the watched kind, a bookmark with only a version, or
+ * an error's {@code Status}. The object is parsed while it streams in, so the type must come first,
+ * as the API server writes it. An object without a type before it fails the watch, because skipping
+ * it could lose a change unnoticed. An unknown type, or an object without a name, gives {@link
+ * WatchEvent.Unknown}. {@code AnswersTest} has these cases.
+ */
 final class EventReader<T> {
   private static final MetadataReader METADATA = MetadataReader.bare();
 

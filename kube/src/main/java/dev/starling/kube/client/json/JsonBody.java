@@ -13,7 +13,15 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** A JSON object for the body of a request. Its fields keep their order. */
+/**
+ * Builds the JSON object in the body of a request to the API server: a status object, an Event, a
+ * Lease or a patch. Its fields keep their order.
+ *
+ * <p>A body may quote names and annotations that users chose. If it were joined from strings, a
+ * quotation mark in one of them would break the request, or add a field to it. This class escapes
+ * every value, and writes times in the API's form, in whole seconds. It also has the fields that
+ * all of Starling's Events share.
+ */
 public final class JsonBody {
   /** The field manager, and the source of Events. */
   public static final String MANAGER = "starling-speaker";

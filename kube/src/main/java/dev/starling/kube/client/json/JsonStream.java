@@ -16,8 +16,15 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
- * Helpers for streaming JSON. Each method takes a parser at the first token of a value, and leaves
- * it at the last. A value of an unexpected type reads as missing.
+ * Reads the API server's JSON while it streams in, and skips what the caller does not ask for. A
+ * tree of a whole list would not fit into a speaker's heap. {@link Binder} builds on these methods.
+ * Each takes a parser at the first token of a value, and the methods for objects and arrays leave
+ * it at the last.
+ *
+ * <p>All speakers read the same objects, so one object that failed a list would keep every node
+ * from learning of the others. Hence a value of an unexpected type reads as missing, and {@link
+ * #factory} raises Jackson's limits above those of the API server. See {@code
+ * LabelsTest.anObjectAsDeepAsTheApiServerTakesIsRead} and {@code aNameAsLongAsAnObjectMayBeIsRead}.
  */
 public final class JsonStream {
   /** Any client with write access can nest {@code managedFields} 10,000 levels deep. */

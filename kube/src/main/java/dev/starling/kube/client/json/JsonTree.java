@@ -14,8 +14,15 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * A read-only view of a Kubernetes object or of a part of one. A field that is missing, or has
- * another type, reads as empty.
+ * A read-only view of a Kubernetes object or of a part of one. It serves code that looks at many
+ * fields of a few objects: the decision at SIGTERM, and the commands that import another load
+ * balancer's objects. A tree takes much memory, so the watches of whole kinds use a {@link Binder}
+ * instead.
+ *
+ * <p>Most fields of the API are optional. Here a field that is missing, or has another type, reads
+ * as empty, so a caller follows a path without a check at each step, and an odd object throws
+ * nothing. {@link #readStrings} also drops the content of a Secret and what is nested too deeply;
+ * {@code JsonTreeTest} shows both.
  *
  * @param value a result of {@link JsonReader}; its maps and collections may also contain trees
  */

@@ -7,7 +7,14 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * A page of a list of objects.
+ * One page of the API server's answer to a list request. A watch lists all objects of its kind in
+ * pages, so that no response is large, and then follows the changes from the list's version on.
+ *
+ * <p>A complete list replaces all that the speaker knows of that kind. Suppose that a proxy answers
+ * with {@code {}}, or that the response breaks off. If that counted as an empty or a shorter list,
+ * the speaker would take the missing Services for deleted, and release their IPs. So {@link #read}
+ * accepts only a whole response with {@code items} and a version. See {@code
+ * AnswersTest.aListWithoutItemsIsEmptyOnlyIfItSaysSo} and {@code aListThatBreaksOffIsAnError}.
  *
  * @param version the {@code resourceVersion} of the whole list, the same on each of its pages
  * @param next the token of the next page; empty on the last one
@@ -18,8 +25,7 @@ public record ObjectList<T>(List<ApiObject<T>> objects, String version, String n
   }
 
   /**
-   * Reads a page, to the end of the stream. An answer without {@code items} or without a version is
-   * refused, so that some other JSON is not taken for an empty cluster.
+   * Reads a page, to the end of the stream.
    *
    * @throws IOException if the stream breaks off, is no JSON or is no list
    */

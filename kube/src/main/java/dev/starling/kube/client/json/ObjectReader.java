@@ -4,7 +4,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Reads the objects of one kind. */
+/**
+ * Reads the objects of one kind, such as Services, and keeps only the fields that a speaker needs.
+ * The code for lists and watches is the same for all kinds, and calls this for each object while
+ * the response streams in. So no whole object is ever held in the heap.
+ */
 @FunctionalInterface
 public interface ObjectReader<T> {
   /**

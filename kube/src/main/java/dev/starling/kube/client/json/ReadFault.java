@@ -1,6 +1,10 @@
 package dev.starling.kube.client.json;
 
-/** Why a relevant object is omitted. */
+/**
+ * Why an object that matters to the speaker is left out. A reader or a store sets it on the {@link
+ * ApiObject}, in place of failing the whole list, so one bad or huge object does not hide the
+ * others. A Service that is left out is not announced, and the log gives this reason for it.
+ */
 public enum ReadFault {
   /** The object has more than {@value ApiObject#LABELS_MAX} labels. */
   TOO_MANY_LABELS("has more than " + ApiObject.LABELS_MAX + " labels"),

@@ -4,7 +4,16 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** One event of a watch. */
+/**
+ * One event of a watch, the open response in which the API server reports each change of one kind.
+ * {@code Reflector} applies the events to its store, which keeps the speaker's copy current without
+ * another list.
+ *
+ * <p>A bookmark changes no object, but advances the version from which a closed watch resumes.
+ * Without it the version of a quiet kind would expire, and the next watch would need a whole list.
+ * An {@link Unknown} event may have been a change, so {@code Reflector} then lists again. See
+ * {@code AnswersTest.theEventsOfAWatchComeOneAfterTheOther}.
+ */
 public sealed interface WatchEvent<T> {
   /** The object is new or has changed. */
   record Changed<T>(ApiObject<T> object) implements WatchEvent<T> {}

@@ -4,7 +4,15 @@ import dev.starling.ipam.syntax.LabelSelector;
 import java.util.Collection;
 import java.util.SortedMap;
 
-/** Estimates heap sizes in bytes. */
+/**
+ * Estimates how many bytes of heap a kept object takes. Each reader adds up the parts that it
+ * keeps, and the store of that kind leaves objects out when the sum reaches its limit.
+ *
+ * <p>A limit on the number of objects would not do, because users choose their labels and
+ * selectors, and one object may be hundreds of times the size of another. A few large ones could
+ * then exhaust the heap of every speaker at once. Java cannot measure an object cheaply, so these
+ * are rough costs of strings and map entries. See {@code LabelsTest.theMoreLabelsTheMoreBytes}.
+ */
 public final class Weight {
   /** The fixed cost of a cached object. */
   public static final int OBJECT = 300;

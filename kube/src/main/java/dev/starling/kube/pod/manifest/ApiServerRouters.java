@@ -5,7 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code bgp} of the generated settings. The settings parser validates the texts.
+ * The section {@code bgp} of the settings that {@code starling manifest} generates for the
+ * control-plane nodes; see {@link ApiServerSettings}. With it, each node announces the API server's
+ * address to its routers. Without it the address is announced only on layer 2, which needs all
+ * those nodes on one segment.
+ *
+ * <p>The values come from the command line. This record quotes them, so that none can change the
+ * structure of the YAML, and leaves their validation to the settings parser. See {@code
+ * ManifestCommandTest.eachNodeAnnouncesToItsOwnRouters}.
  *
  * @param layer2 whether the addresses are also announced on layer 2
  */

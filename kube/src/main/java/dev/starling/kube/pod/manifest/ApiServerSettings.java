@@ -6,7 +6,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings file of the speakers on the control-plane nodes.
+ * The settings file that {@code starling manifest} generates for the speakers on the control-plane
+ * nodes. They hold the one address by which the kubelets and {@code kubectl} reach the API servers.
+ *
+ * <p>Those speakers cannot read their peers and IPs from the API server, whose address they
+ * provide. So this file lists both, and is the same on each node. It also has a health check: if
+ * n1's API server fails or shuts down while n1 stays up, the address moves to n2. The cluster name
+ * and the ports differ from those of the DaemonSet, whose speakers may run on the same nodes.
+ * Without this record an operator would have to write all that by hand. See {@code
+ * ManifestCommandTest.theSettingsServeEachNodeAndMatchThePod}.
  *
  * @param peers all control-plane nodes
  * @param ips the addresses of the API server

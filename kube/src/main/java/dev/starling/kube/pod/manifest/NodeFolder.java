@@ -10,7 +10,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The three files of a control-plane node, below a folder that stands for /etc/kubernetes. */
+/**
+ * Writes the three files of a control-plane node for {@code starling manifest}, below a folder that
+ * stands for /etc/kubernetes: the cluster key, the settings and the static Pod.
+ *
+ * <p>The kubelet starts the Pod as soon as its file appears. So each file is replaced atomically,
+ * and the Pod comes last; otherwise the speaker could start without its key or with half of its
+ * settings. An existing key stays: if a second run gave n1 a new one, n2 and n3 would no longer
+ * understand n1, and both sides would claim the API server's address. {@link #changedBy} lets the
+ * command refuse to overwrite an operator's edits. See {@code
+ * ManifestCommandTest.theFolderGetsAPrivateKeyThatLaterRunsKeep}.
+ */
 public final class NodeFolder {
   private final Path key;
   private final Path settings;

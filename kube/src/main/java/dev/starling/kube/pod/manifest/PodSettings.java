@@ -19,7 +19,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the static Pod takes from the settings of all nodes.
+ * What the {@link StaticPod} takes from the speakers' settings file: its ports, and whether it
+ * needs a container for FRR, with which capabilities. The Pod and the file must agree. With another
+ * HTTP port, for example, the kubelet's probes would fail, and it would restart a healthy speaker.
+ *
+ * <p>All control-plane nodes get the same two files, so {@link #read} reads the settings as each
+ * node would. It refuses a file that is valid on a host but cannot work in the Pod, such as one
+ * whose key is outside the mounted folder. The operator would otherwise learn of that from a
+ * failing Pod, perhaps with no API server to ask for its log. See {@code
+ * ManifestCommandTest.thePodFollowsAGivenFile}.
  *
  * @param frr whether it needs FRR's container
  * @param capabilities those of that container

@@ -10,7 +10,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The static Pod for a control-plane node. */
+/**
+ * Fills in the manifest of the static Pod for a control-plane node, for {@code starling manifest}.
+ *
+ * <p>A speaker that holds the API server's own address cannot come from a DaemonSet: the kubelet
+ * would need that address to learn of the Pod. A <i>static Pod</i> is one that the kubelet starts
+ * from a file, with no API server. With BGP it gets a second container for FRR, and a folder for
+ * the sockets that the two share.
+ *
+ * <p>The template is filled by replacing text, so the caller checks each image with {@link
+ * #isImage}. {@code ManifestCommandTest} checks the result.
+ */
 public final class StaticPod {
   /** The image of the DaemonSet in {@code manifests/}. */
   public static final String DEFAULT_IMAGE = "localhost/starling:dev";

@@ -16,7 +16,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/** Watches one object. It lists by name, so it needs no right to {@code get}. */
+/**
+ * Keeps the last state of one object: the speaker's Pod, its Node or its DaemonSet. From these
+ * three, {@link TerminationWatch} tells at SIGTERM whether another speaker will follow on this
+ * node. Without the watches that would take up to three requests, and a restart would count as a
+ * stop whenever the API server is slow.
+ *
+ * <p>{@link #seen} keeps three cases apart: the object is not known yet, it does not exist, or it
+ * was last seen on a watch that has since closed. If the first read as the second, a slow list of
+ * the DaemonSet would look like an uninstall. The watch lists by name, so it needs no right to
+ * {@code get}.
+ */
 final class NamedWatch {
   private final String name;
   private final Consumer<JsonTree> listener;

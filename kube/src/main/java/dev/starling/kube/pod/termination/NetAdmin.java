@@ -5,7 +5,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether a later speaker will have the capability to remove this one's nftables table. */
+/**
+ * Tells whether this speaker is the last on its node with the capability {@code NET_ADMIN}, and so
+ * must remove its nftables table before it exits.
+ *
+ * <p>A speaker that ends may leave its forwarding rules in the kernel, so that open connections
+ * survive until the next speaker takes the rules over. Suppose that an operator deletes the
+ * DaemonSet, or rolls out a template without {@code NET_ADMIN}. No later speaker could then change
+ * or remove the table, and it would stay on the host. In doubt the answer is no, because removing
+ * the rules in an ordinary restart would break connections. {@code NetAdminTest} shows each case.
+ */
 final class NetAdmin {
   private static final String CONTAINER = "speaker";
   private static final Set<String> NAMES = Set.of("NET_ADMIN", "CAP_NET_ADMIN", "ALL");

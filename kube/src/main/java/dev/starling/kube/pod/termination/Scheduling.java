@@ -7,7 +7,17 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The rules by which the DaemonSet controller selects the nodes for a Pod template. */
+/**
+ * Tells whether a DaemonSet would start a Pod on a node, by the rules of Kubernetes' DaemonSet
+ * controller: node name, node selector, required affinity and taints.
+ *
+ * <p>The controller deletes a speaker's Pod in a rollout, but also when the node no longer matches.
+ * Suppose that an operator removes the label by which the DaemonSet selects n1. Without these rules
+ * {@link Termination} would take the deletion for a restart, and n2 and n3 would keep n1's IPs
+ * waiting for a speaker that never comes. With them, n1 hands its IPs over. {@code
+ * TerminationQueryTest.theTemplateMustSelectTheNode} and the two tests after it show the rules. The
+ * importers use them too, to find the nodes of another load balancer's DaemonSet.
+ */
 public final class Scheduling {
   /** The controller adds a toleration of each to a Pod in the host's network. */
   private static final Set<String> ALWAYS_TOLERATED =

@@ -5,7 +5,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the SIGTERM of a speaker's Pod means. Any doubt makes it a stop, which is always safe.
+ * What the SIGTERM of a speaker's Pod means. The kubelet sends the same signal for a rollout, an
+ * eviction, an uninstall and a shutdown of the node, so {@link #of} reads the cause from the Pod,
+ * its Node and its DaemonSet.
+ *
+ * <p>In a <i>restart</i>, n1 keeps its IPs, and its peers answer in its name until its next speaker
+ * runs. In a <i>stop</i>, n1 first hands its IPs over. If each signal were a stop, a rollout would
+ * move every IP away and back. If each were a restart, clients would still be sent to a node that
+ * is shutting down. Any doubt makes it a stop, which is always safe. {@code TerminationQueryTest}
+ * shows each cause.
  *
  * @param restart whether another speaker will start on this node
  * @param uninstalled whether the DaemonSet is known to be gone or being deleted

@@ -21,8 +21,19 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 
 /**
- * Decides between restart and stop from the watches. If they show no cause for SIGTERM, it also
- * queries the API server, and takes the first result. It lists by name, so needs no {@code get}.
+ * Finds out within 2 s whether a SIGTERM is a restart, in which the node keeps its IPs, or a stop,
+ * in which it hands them over.
+ *
+ * <p>The watches of the Pod, its Node and its DaemonSet usually show the cause. But suppose that a
+ * rollout deletes n1's Pod, and the kubelet hears of that before the speaker's own watch does. By
+ * the watches alone n1 would stop, and its IPs would move needlessly. So this class then also asks
+ * the API server, and takes whichever result comes first. It lists by name, so it needs no right to
+ * {@code get}.
+ *
+ * <p>A silent API server must not use up the time for a handover before the kubelet kills the Pod.
+ * So at the limit the last known states decide, and if they show no cause, it is a stop. See {@code
+ * TerminationQueryTest.aWatchThatLagsIsOvertakenByTheRequest} and {@code
+ * aSilentServerIsAStopAtTheDeadline}.
  */
 final class TerminationQuery {
   /** Leaves time for a handover within the Pod's termination grace period of 10 s. */

@@ -8,7 +8,17 @@ import dev.starling.kube.watch.ApiHealth;
 import dev.starling.kube.write.rules.OwnerPod;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the speaker's Pod, Node and DaemonSet, so that SIGTERM usually needs no request. */
+/**
+ * Watches the speaker's Pod, Node and DaemonSet for as long as the speaker runs, and tells from
+ * them at SIGTERM whether another speaker will follow on this node. If so the node keeps its IPs,
+ * and otherwise it hands them over; see {@link Termination}.
+ *
+ * <p>Asking only at SIGTERM would be too late in two cases. If the API server is slow during a
+ * rollout, the request times out, the restart counts as a stop, and the IPs move needlessly. And an
+ * uninstall removes the speaker's rights together with its DaemonSet, so the request is refused.
+ * The speaker would not learn that it is the last one, and would leave its nftables table on the
+ * host.
+ */
 public final class TerminationWatch implements AutoCloseable {
   private final ApiConnection api;
   private final String namespace;

@@ -4,7 +4,17 @@ import dev.starling.kube.client.json.JsonTree;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the watches know of the speaker's Pod, its Node and its DaemonSet. */
+/**
+ * What the watches know of the speaker's Pod, its Node and its DaemonSet at one moment. {@link
+ * TerminationWatch} builds it, and {@link TerminationQuery} decides from it whether a SIGTERM is a
+ * restart or a stop.
+ *
+ * <p>It keeps the states of open watches apart from those of closed ones. Suppose that n1's watch
+ * of the DaemonSet has closed, and the DaemonSet is then deleted. By the old state the deletion of
+ * n1's Pod looks like a rollout, and n1 would keep its IPs for a speaker that never comes. So an
+ * old state counts only if the API server cannot be asked. See {@code
+ * TerminationQueryTest.aDaemonSetThatWasOnlyListedCountsOnlyIfTheServerIsAway}.
+ */
 record Watched(Seen pod, Seen node, Seen daemonSet) {
   /**
    * The last state of one object.
