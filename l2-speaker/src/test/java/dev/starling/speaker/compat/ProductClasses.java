@@ -29,6 +29,9 @@ final class ProductClasses {
           .distinct()
           .collect(Collectors.joining("|", ".*/(PeerProblem.Cause|", ")"));
 
+  /** The status and the commands write records as JSON, and the allocator binds JSON to them. */
+  private static final String WITH_JSON_RECORDS = "dev/starling/(status|cli|kube/assign/json)/.*";
+
   private ProductClasses() {}
 
   static List<ClassModel> all() throws IOException {
@@ -48,11 +51,11 @@ final class ProductClasses {
     return classes;
   }
 
-  /** Every string constant of these classes, and the fields of the records that become JSON. */
+  /** Every string constant of these classes, and the fields of the records that stand for JSON. */
   static Set<String> strings() throws IOException {
     Set<String> strings = new HashSet<>();
     for (ClassModel model : all()) {
-      if (model.thisClass().asInternalName().matches("dev/starling/(status|cli)/.*")) {
+      if (model.thisClass().asInternalName().matches(WITH_JSON_RECORDS)) {
         model.findAttribute(Attributes.record()).stream()
             .flatMap(record -> record.components().stream())
             .forEach(component -> strings.add(component.name().stringValue()));
