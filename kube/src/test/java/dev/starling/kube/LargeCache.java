@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.watch.cache.KubeCache;
 import java.nio.file.Files;
@@ -39,7 +41,10 @@ public final class LargeCache {
               null,
               new TreeMap<>(),
               new TreeMap<>(Map.of("a", text)),
-              List.of()));
+              List.of(),
+              ServiceTraffic.NONE,
+              0,
+              ServicePods.USUAL));
     }
     Snapshot snapshot = new Snapshot(services, List.of(), new TreeMap<>(), new TreeMap<>(), null);
     try (KubeCache cache = new KubeCache(file, 1)) {

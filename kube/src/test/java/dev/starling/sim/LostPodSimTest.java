@@ -13,6 +13,8 @@ import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.plan.Planner;
@@ -96,7 +98,10 @@ class LostPodSimTest {
               null,
               new TreeMap<>(),
               new TreeMap<>(),
-              List.of("192.0.2." + i)));
+              List.of("192.0.2." + i),
+              ServiceTraffic.NONE,
+              0,
+              ServicePods.USUAL));
       endpoints.add(new KubeEndpoints(name, List.of(new KubeEndpoints.Endpoint("n1", true, null))));
     }
     List<KubeNode> nodes = new ArrayList<>();

@@ -12,6 +12,7 @@ import dev.starling.core.health.PrivateText;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.histories.script.Script;
 import dev.starling.settings.Configs;
 import dev.starling.settings.ServiceFiles;
@@ -83,7 +84,8 @@ class FollowedPrimarySimTest {
   @Test
   void theTopLevelFailbackDoesNotApply() {
     String file = ServiceFiles.text(ServiceFiles.web("checks: [{exec: [is-primary], role: true}]"));
-    PlacementRules rules = FilePlan.of(Configs.extended(file + "failback: 5s\n")).placement();
+    PlacementRules rules =
+        FilePlan.of(Configs.extended(file + "failback: 5s\n"), Peering.NONE).placement();
 
     assertThat(rules.failback("web")).isEqualTo(Preference.NEVER);
   }

@@ -17,6 +17,7 @@ import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.Thresholds;
 import dev.starling.core.health.serviceprobe.Observation;
 import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.state.FrrState;
 import dev.starling.settings.config.ServiceSettings;
@@ -195,7 +196,7 @@ final class MixedHost {
   }
 
   Event plan() {
-    return FilePlan.of(file);
+    return FilePlan.of(file, Peering.NONE);
   }
 
   /** Starts a speaker. Half of the first checks take seconds. */

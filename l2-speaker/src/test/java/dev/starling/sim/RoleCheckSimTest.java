@@ -93,7 +93,9 @@ class RoleCheckSimTest {
           dev.starling.core.health.CheckVerdict.UNTESTED.after(
               results[host.index], Thresholds.DEFAULT);
       Penalty sum = HealthRange.HEALTHY.with(state.state(), EXCLUDED).worst();
-      player.cluster.step(host.node(), new Event.HealthChanged("db", sum.health()));
+      player.cluster.step(
+          host.node(),
+          new Event.HealthChanged("db", sum.health(), ServiceHealth.FULL_WEIGHT, 0, 0));
       checks.add(
           new CheckState(state, 0, 0, 0, 0, PrivateText.NONE, 0)
               .report("db", "role", EXCLUDED, true, 0));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Owners;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.pipeline.explain.WhatIf;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.wire.Protocol;
 import dev.starling.settings.Configs;
@@ -179,7 +180,7 @@ class VoterSimTest {
   }
 
   private void start(int index, boolean older) {
-    cluster.configuration.file = node -> FilePlan.of(file(node.index));
+    cluster.configuration.file = node -> FilePlan.of(file(node.index), Peering.NONE);
     cluster.start(index);
     SimNode node = cluster.nodes.get(index);
     node.protocol = older ? Protocol.V0_4 : Protocol.CURRENT;

@@ -2,6 +2,7 @@ package dev.starling.settings;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.SpeakerSettings;
@@ -34,7 +35,7 @@ public final class Configs {
 
   /** Returns what the core asks of the links for a settings file. */
   public static Effect.ConfigureLinks links(String text) {
-    Event.PlanChanged change = FilePlan.of(extended(text));
+    Event.PlanChanged change = FilePlan.of(extended(text), Peering.NONE);
     return new Effect.ConfigureLinks(change.plan(), change.linkPolicy());
   }
 

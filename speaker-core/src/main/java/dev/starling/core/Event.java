@@ -189,11 +189,6 @@ public sealed interface Event {
         String service, ServiceHealth health, int weight, int failing, long lagNanos) {
       this(service, health, weight, failing, lagNanos, /* roleUnknown= */ false);
     }
-
-    /** The result of checks without weights. */
-    public HealthChanged(String service, ServiceHealth health) {
-      this(service, health, ServiceHealth.FULL_WEIGHT, 0, 0);
-    }
   }
 
   /**

@@ -31,14 +31,4 @@ public record Owners(
   public Owners {
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
   }
-
-  /** For a node that has a link for each IP. */
-  public Owners(
-      SortedMap<ServiceIp, String> byIp,
-      SortedSet<ServiceIp> linkless,
-      Plan wanted,
-      SortedSet<String> nodes,
-      boolean leader) {
-    this(byIp, linkless, wanted, nodes, leader, Set.of());
-  }
 }

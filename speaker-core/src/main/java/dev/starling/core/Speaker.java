@@ -57,12 +57,11 @@ public final class Speaker {
     inspector = pipeline.inspector();
   }
 
-  /** Takes an event, and returns the effects in the order in which they must be executed. */
-  public List<Effect> step(Event event, long nowNanos) {
-    return step(event, nowNanos, nowNanos);
-  }
-
-  /** The same for an event that has waited since {@code arrivedNanos}, in a capture or a queue. */
+  /**
+   * Takes an event, and returns the effects in the order in which they must be executed.
+   *
+   * @param arrivedNanos since when the event has waited, in a capture or a queue
+   */
   public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     return pipeline.step(event, arrivedNanos, nowNanos);
   }

@@ -54,7 +54,7 @@ public final class Hand {
   }
 
   public List<Effect> step(Event event) {
-    last = speaker.step(event, nowNanos);
+    last = speaker.step(event, nowNanos, nowNanos);
     for (Effect effect : last) {
       if (effect instanceof Effect.Publish(var next)) {
         answers = next;

@@ -96,7 +96,7 @@ class ProtocolTest {
     members.install(VIEW);
     var exchange = new DescriptionExchange(member("a"), members, new LocalMemberState());
     exchange.received(member("b"), described(1, Protocol.V0_5.bits()), 0, new StepEffects());
-    assertThat(members.allSpeak(Protocol.V0_4)).as("c is unknown").isFalse();
+    assertThat(members.speaks(member("c"), Protocol.V0_4)).as("c is unknown").isFalse();
     assertThat(members.nodesBelow(Protocol.V0_5)).isEmpty();
 
     exchange.received(member("c"), described(1, Protocol.V0_4.bits()), 0, new StepEffects());
@@ -105,8 +105,8 @@ class ProtocolTest {
 
     assertThat(members.knows(member("c"))).isFalse();
     assertThat(members.speaks(member("b"), Protocol.V0_5)).isTrue();
-    assertThat(members.allSpeak(Protocol.V0_4)).isTrue();
-    assertThat(members.allSpeak(Protocol.V0_5)).isFalse();
+    assertThat(members.speaks(member("c"), Protocol.V0_4)).isTrue();
+    assertThat(members.speaks(member("c"), Protocol.V0_5)).isFalse();
     assertThat(members.nodesBelow(Protocol.V0_5)).containsExactly("c");
   }
 

@@ -55,7 +55,7 @@ public class RestBenchmark {
   }
 
   private void step(Event event, Blackhole sink) {
-    sink.consume(hand.speaker.step(event, hand.nowNanos));
+    sink.consume(hand.speaker.step(event, hand.nowNanos, hand.nowNanos));
     sink.consume(hand.speaker.nextDeadlineNanos());
   }
 }

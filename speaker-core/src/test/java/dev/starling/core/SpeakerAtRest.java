@@ -42,7 +42,10 @@ final class SpeakerAtRest {
   SpeakerAtRest(int ips, String... expected) {
     var own = List.of(new LinkAddress(ServiceIp.of("10.0.255.1"), 16));
     step(plan(ips, expected));
-    step(new Event.KernelReported(KernelReport.Support.full(new TreeMap<>(Map.of(ETH0, own)))));
+    step(
+        new Event.KernelReported(
+            new KernelReport.Support(
+                /* forwards= */ true, /* resets= */ true, new TreeMap<>(Map.of(ETH0, own)))));
     step(new Event.LinkAddressed(ETH0, own, List.of(GATEWAY)));
     step(new Event.LinkSeen(Cast.link(ETH0, true, true)));
     View view = Cast.view(1, "a", "b", "c");

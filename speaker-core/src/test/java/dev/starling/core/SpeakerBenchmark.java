@@ -79,7 +79,8 @@ public class SpeakerBenchmark {
 
   private List<Effect> step(View view, Allocation allocation) {
     long before = threads.getCurrentThreadAllocatedBytes();
-    List<Effect> effects = hand.speaker.step(new Event.ViewInstalled(view), hand.nowNanos);
+    List<Effect> effects =
+        hand.speaker.step(new Event.ViewInstalled(view), hand.nowNanos, hand.nowNanos);
     allocation.stepBytes += threads.getCurrentThreadAllocatedBytes() - before;
     allocation.steps++;
     return effects;

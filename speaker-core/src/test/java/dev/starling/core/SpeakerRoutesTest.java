@@ -133,8 +133,8 @@ class SpeakerRoutesTest {
         service("two", TWO, Advertisement.PLAIN, new Advertisement(24, 64, Export.PLAIN)));
     assertThat(reasons()).containsExactly("unhealthy", "unhealthy");
 
-    step(new Event.HealthChanged("one", ServiceHealth.HEALTHY));
-    step(new Event.HealthChanged("two", ServiceHealth.HEALTHY));
+    step(new Event.HealthChanged("one", ServiceHealth.HEALTHY, ServiceHealth.FULL_WEIGHT, 0, 0));
+    step(new Event.HealthChanged("two", ServiceHealth.HEALTHY, ServiceHealth.FULL_WEIGHT, 0, 0));
     assertThat(last.routing().routes())
         .isEqualTo(
             Map.of(
@@ -143,7 +143,7 @@ class SpeakerRoutesTest {
                 new Subnet(TWO, 32),
                 Set.of(Export.PLAIN)));
 
-    step(new Event.HealthChanged("two", ServiceHealth.EXCLUDED));
+    step(new Event.HealthChanged("two", ServiceHealth.EXCLUDED, ServiceHealth.FULL_WEIGHT, 0, 0));
     assertThat(last.routing().routes()).isEqualTo(Map.of(new Subnet(ONE, 24), Set.of(tagged)));
   }
 
@@ -164,11 +164,11 @@ class SpeakerRoutesTest {
     start(service("old", TWO, Advertisement.PLAIN));
     delay = Duration.ofSeconds(3);
     configure(service("old", TWO, Advertisement.PLAIN), service("web", ONE, Advertisement.PLAIN));
-    step(new Event.HealthChanged("web", ServiceHealth.HEALTHY));
+    step(new Event.HealthChanged("web", ServiceHealth.HEALTHY, ServiceHealth.FULL_WEIGHT, 0, 0));
     pass(2_000);
     assertThat(reasons()).containsExactly("", "delayed");
-    step(new Event.HealthChanged("web", ServiceHealth.EXCLUDED));
-    step(new Event.HealthChanged("web", ServiceHealth.HEALTHY));
+    step(new Event.HealthChanged("web", ServiceHealth.EXCLUDED, ServiceHealth.FULL_WEIGHT, 0, 0));
+    step(new Event.HealthChanged("web", ServiceHealth.HEALTHY, ServiceHealth.FULL_WEIGHT, 0, 0));
     pass(2_999);
     assertThat(reasons()).containsExactly("", "delayed");
     assertThat(hand.speaker.nextDeadlineNanos()).isEqualTo(hand.nowNanos + Cast.MILLI_NANOS);
@@ -200,7 +200,7 @@ class SpeakerRoutesTest {
     start(service("one", ONE), service("two", TWO));
     assertThat(last.routing().serving()).isFalse();
     assertThat(reasons()).containsExactly("unhealthy", "staticBfdDown");
-    step(new Event.HealthChanged("one", ServiceHealth.HEALTHY));
+    step(new Event.HealthChanged("one", ServiceHealth.HEALTHY, ServiceHealth.FULL_WEIGHT, 0, 0));
     assertThat(last.routing().serving()).isTrue();
     assertThat(prefixes()).isEmpty();
     step(new Event.DrainRequested());

@@ -68,7 +68,9 @@ final class BalancedCluster {
 
   /** Sets the balance of the next plans; null for a drain alone. */
   void configure(@Nullable Balance balance) {
-    var rule = ConnectionRule.of("web", Balance.DRAIN).withActiveActive(balance);
+    var rule =
+        new ConnectionRule(
+            "web", Balance.DRAIN, /* reset= */ false, /* hasBackend= */ true, balance);
     cluster.configuration.connections = ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule));
   }
 

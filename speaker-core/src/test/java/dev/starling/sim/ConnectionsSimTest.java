@@ -280,7 +280,11 @@ class ConnectionsSimTest {
         run -> {
           SimNode owner = run.cluster.nodes.get(run.owner);
           var card = List.of(new LinkAddress(ServiceIp.of("203.0.113.1"), 24));
-          var support = KernelReport.Support.full(new TreeMap<>(Map.of(SimNode.LINK, card)));
+          var support =
+              new KernelReport.Support(
+                  /* forwards= */ true,
+                  /* resets= */ true,
+                  new TreeMap<>(Map.of(SimNode.LINK, card)));
           run.cluster.step(owner, new Event.KernelReported(support));
           run.cluster.runMillis(100);
           assertThat(owner.speaker.diagnosis().problems())

@@ -117,7 +117,10 @@ final class DampedCluster {
   void setHealth(int index, ServiceHealth health) {
     SimNode node = cluster.nodes.get(index);
     cluster.say(node.name + " is " + health);
-    SERVICES.forEach(service -> cluster.step(node, new Event.HealthChanged(service, health)));
+    SERVICES.forEach(
+        service ->
+            cluster.step(
+                node, new Event.HealthChanged(service, health, ServiceHealth.FULL_WEIGHT, 0, 0)));
   }
 
   /** Lets the victim fail until its peers have its IPs, and repairs it. */

@@ -208,7 +208,9 @@ class DampingSimTest {
           run.startAll(Fault.CHECK);
           for (int round = 0; round < 2; round++) {
             for (ServiceHealth health : List.of(ServiceHealth.DEMOTED, ServiceHealth.HEALTHY)) {
-              run.cluster.step(run.node(), new Event.HealthChanged("web", health));
+              run.cluster.step(
+                  run.node(),
+                  new Event.HealthChanged("web", health, ServiceHealth.FULL_WEIGHT, 0, 0));
               run.cluster.runMillis(1_000);
             }
           }

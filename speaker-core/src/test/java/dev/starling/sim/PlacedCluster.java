@@ -114,7 +114,11 @@ final class PlacedCluster {
         () ->
             List.of("web", "lock")
                 .forEach(
-                    name -> cluster.step(node, new Event.HealthChanged(name, health[node.index]))));
+                    name ->
+                        cluster.step(
+                            node,
+                            new Event.HealthChanged(
+                                name, health[node.index], ServiceHealth.FULL_WEIGHT, 0, 0))));
   }
 
   void reload(int index) {

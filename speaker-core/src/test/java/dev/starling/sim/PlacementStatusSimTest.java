@@ -146,7 +146,8 @@ class PlacementStatusSimTest {
   void aServiceThatIsRenamedKeepsItsHealth() {
     var health = new LocalHealth();
     health.handle(checked("web"), 0);
-    health.handle(new Event.HealthChanged("web", ServiceHealth.HEALTHY), 0);
+    health.handle(
+        new Event.HealthChanged("web", ServiceHealth.HEALTHY, ServiceHealth.FULL_WEIGHT, 0, 0), 0);
 
     health.handle(checked("www"), 1);
 

@@ -160,7 +160,11 @@ final class RoutedCluster {
         node,
         () ->
             NAMES.forEach(
-                name -> cluster.step(node, new Event.HealthChanged(name + "-bgp", health[index]))));
+                name ->
+                    cluster.step(
+                        node,
+                        new Event.HealthChanged(
+                            name + "-bgp", health[index], ServiceHealth.FULL_WEIGHT, 0, 0))));
   }
 
   void reload(int index) {

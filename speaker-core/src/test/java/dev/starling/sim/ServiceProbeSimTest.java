@@ -318,7 +318,9 @@ class ServiceProbeSimTest {
           for (int port : List.of(80, 443)) {
             for (ServiceIp ip : run.ips) {
               targets.put(
-                  new ServicePort(ip, port), new ServiceProbePlan.Target("web", null, false));
+                  new ServicePort(ip, port),
+                  new ServiceProbePlan.Target(
+                      "web", null, false, /* guessed= */ false, ServiceProbePlan.Pods.NONE));
             }
           }
           cluster.configuration.probes = new ServiceProbePlan(true, targets, Map.of());

@@ -79,7 +79,11 @@ final class SimProbes {
   static ServiceProbePlan planOf(List<ServiceIp> ips) {
     Map<ServicePort, ServiceProbePlan.Target> targets = new LinkedHashMap<>();
     ips.forEach(
-        ip -> targets.put(new ServicePort(ip, 80), new ServiceProbePlan.Target("web", null, true)));
+        ip ->
+            targets.put(
+                new ServicePort(ip, 80),
+                new ServiceProbePlan.Target(
+                    "web", null, true, /* guessed= */ false, ServiceProbePlan.Pods.NONE)));
     Map<ServiceIp, ServiceProbePlan.Pods> assigned = new HashMap<>();
     ips.forEach(ip -> assigned.put(ip, ServiceProbePlan.Pods.NONE));
     return new ServiceProbePlan(true, targets, assigned);

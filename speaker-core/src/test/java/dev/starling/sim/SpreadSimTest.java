@@ -143,14 +143,20 @@ class SpreadSimTest {
                               it ->
                                   spread.cluster.step(
                                       node,
-                                      new Event.HealthChanged(it.name(), ServiceHealth.HEALTHY)))));
+                                      new Event.HealthChanged(
+                                          it.name(),
+                                          ServiceHealth.HEALTHY,
+                                          ServiceHealth.FULL_WEIGHT,
+                                          0,
+                                          0)))));
           spread.start();
           assertThat(pinned.stream().map(spread::owner)).containsOnly("n1");
 
           ServicePlan sick = pinned.getFirst();
           for (ServiceHealth health : List.of(ServiceHealth.DEMOTED, ServiceHealth.HEALTHY)) {
             spread.cluster.step(
-                spread.cluster.nodes.getFirst(), new Event.HealthChanged(sick.name(), health));
+                spread.cluster.nodes.getFirst(),
+                new Event.HealthChanged(sick.name(), health, ServiceHealth.FULL_WEIGHT, 0, 0));
             assertThat(spread.movesWithin(100)).containsExactly(sick.ips().getFirst());
           }
         });

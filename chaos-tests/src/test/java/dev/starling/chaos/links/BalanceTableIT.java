@@ -420,10 +420,10 @@ class BalanceTableIT extends KernelCase {
   void aSpeakerThatStartsWithoutTheSettingRemovesTheTable() throws InterruptedException {
     KernelHost old = hosts.getFirst();
     divide(old, false, 0, 1, 0);
-    old.worker.close();
+    old.worker.close(System.nanoTime());
 
     var next = new KernelHost(old.node, old.namespace, false);
-    opened.add(next.worker::close);
+    opened.add(() -> next.worker.close(System.nanoTime()));
     next.worker.begin();
     next.plan(Set.of());
 

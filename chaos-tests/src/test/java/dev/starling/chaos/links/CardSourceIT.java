@@ -64,7 +64,7 @@ class CardSourceIT {
 
   @AfterEach
   void close() throws InterruptedException {
-    worker.close();
+    worker.close(System.nanoTime());
     lab.close();
   }
 

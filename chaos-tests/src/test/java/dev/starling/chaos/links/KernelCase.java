@@ -43,7 +43,7 @@ abstract class KernelCase {
 
   KernelHost withoutPort(String node, boolean kubernetes) {
     var host = new KernelHost(node, lab.network().node(node), kubernetes);
-    opened.add(host.worker::close);
+    opened.add(() -> host.worker.close(System.nanoTime()));
     host.plan(IPS);
     return host;
   }

@@ -148,7 +148,7 @@ final class KernelHost {
 
   /** Ends the worker as a speaker's stop does; the {@code last} speaker leaves nothing. */
   void stop(boolean last) throws InterruptedException {
-    worker.close();
+    worker.close(System.nanoTime());
     namespace.call(
         () -> {
           Footprint.remove(

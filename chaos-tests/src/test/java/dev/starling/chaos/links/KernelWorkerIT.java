@@ -154,7 +154,7 @@ class KernelWorkerIT extends KernelCase {
     List<Stream> streams = connect(old);
     var rules = first.hops(0, null, old);
     first.request(rules, 600);
-    first.worker.close();
+    first.worker.close(System.nanoTime());
     first.run("nft", "delete table ip6 starling-lab");
     KernelHost second = start("n2");
     routeTo(second);

@@ -111,7 +111,7 @@ class PathProbeIT {
     expect(far, near, Reach.PASSED);
 
     // The kernel returns a probe without its speaker, also from a ruleset that was saved.
-    far.worker.close();
+    far.worker.close(System.nanoTime());
     Command.run(
         far.namespace.command(List.of("nft", "-f", "-")), "flush ruleset\n" + far.ruleset());
     expect(near, far, Reach.PASSED);
@@ -123,7 +123,7 @@ class PathProbeIT {
 
   private KernelHost start(String node) {
     var host = new KernelHost(node, lab.network().node(node), false);
-    opened.add(host.worker::close);
+    opened.add(() -> host.worker.close(System.nanoTime()));
     host.plan(IPS);
     host.worker.begin();
     host.forward(Map.of());

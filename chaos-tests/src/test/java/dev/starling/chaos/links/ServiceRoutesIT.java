@@ -14,6 +14,7 @@ import dev.starling.core.Event;
 import dev.starling.core.announce.serviceroute.RouteWish;
 import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
 import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConfigFile;
@@ -72,7 +73,7 @@ class ServiceRoutesIT {
 
   @AfterEach
   void stop() throws InterruptedException {
-    worker.close();
+    worker.close(System.nanoTime());
     lab.close();
   }
 
@@ -88,7 +89,7 @@ class ServiceRoutesIT {
     assertThat(defaults()).isEqualTo(ownRoutes);
 
     request(true, LONG_SECONDS);
-    worker.close();
+    worker.close(System.nanoTime());
     assertThat(routes()).isEmpty();
     assertThat(defaults()).isEqualTo(ownRoutes);
   }
@@ -168,7 +169,7 @@ class ServiceRoutesIT {
   void aRestartKeepsTheRoutesThatTheNextFileStillHas() throws InterruptedException {
     request(true, 8);
     worker.expectRestart();
-    worker.close();
+    worker.close(System.nanoTime());
     assertThat(routes()).hasSize(5);
 
     config = settings("{to: default, via: 10.7.0.253, source: 10.7.0.80}");
@@ -241,7 +242,7 @@ class ServiceRoutesIT {
     for (ServiceSettings service : config.services()) {
       service.ips().forEach(ip -> services.put(ip, service.name()));
     }
-    var routes = ServiceRoutePlan.routesOf(FilePlan.of(config));
+    var routes = ServiceRoutePlan.routesOf(FilePlan.of(config, Peering.NONE));
     var wanted = routes.stream().filter(route -> route.service().matches(owned)).toList();
     var wish = new RouteWish(routes, wanted, List.of());
     long number = ++requests;

@@ -68,7 +68,7 @@ class UntrackedConnectionsIT extends KernelCase {
   void aConnectionOfWhichConntrackHasSeenOnlyTheClientIsKept() throws IOException {
     // A plan comes later, because its test of the kernel turns conntrack on for a moment.
     var old = new KernelHost("n1", lab.network().node("n1"), false);
-    opened.add(old.worker::close);
+    opened.add(() -> old.worker.close(System.nanoTime()));
     addAddresses(old);
     List<Stream> streams = connect(old);
     old.run(
@@ -99,7 +99,7 @@ class UntrackedConnectionsIT extends KernelCase {
   @Test
   void connectionsOlderThanTheTableAreCountedAndKeptWhoeverSpeaksFirst() throws IOException {
     var old = new KernelHost("n1", lab.network().node("n1"), false);
-    opened.add(old.worker::close);
+    opened.add(() -> old.worker.close(System.nanoTime()));
     addAddresses(old);
     List<Stream> pushed = connect(old);
     List<Stream> idle = connect(old);

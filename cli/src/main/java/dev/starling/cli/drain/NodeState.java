@@ -13,9 +13,6 @@ import java.util.Objects;
 
 /** One node's entry in {@code /api/cluster}. */
 record NodeState(ClusterStatus.Node entry) {
-  static NodeState read(SpeakerClient client, String node) {
-    return in(client.get("/api/cluster", ClusterStatus.class), client, node);
-  }
 
   static NodeState in(ClusterStatus cluster, SpeakerClient client, String node) {
     return cluster.nodes().stream()

@@ -35,10 +35,6 @@ public record StatusView(
 
   private record Cluster(Object verdict, List<ServicePrimary> primaries) {}
 
-  StatusView(RecordWithJson<NodeStatus> status, RecordWithJson<Verdict> verdict) {
-    this(status, verdict, List.of());
-  }
-
   /** Asks for the cluster's verdict, and judges {@code status} if the speaker is too old. */
   public static StatusView ask(
       SpeakerClient client, RecordWithJson<NodeStatus> status, StatusFilter filter) {

@@ -41,7 +41,7 @@ class StatusViewTest {
             Verdict.class);
     for (boolean all : List.of(false, true)) {
       StringWriter out = new StringWriter();
-      new StatusView(status, verdict).print(all, new PrintWriter(out));
+      new StatusView(status, verdict, List.of()).print(all, new PrintWriter(out));
       assertThat(out.toString()).contains("n3: Down.", "No n4.");
       assertThat(out.toString().contains("No n3.")).isEqualTo(all);
     }
@@ -89,7 +89,7 @@ class StatusViewTest {
     var verdict =
         StatusCheck.parsed("{'findingCount':10,'findings':" + findings + "}", Verdict.class);
     StringWriter out = new StringWriter();
-    new StatusView(status, verdict).print(all, new PrintWriter(out));
+    new StatusView(status, verdict, List.of()).print(all, new PrintWriter(out));
     return out.toString();
   }
 }

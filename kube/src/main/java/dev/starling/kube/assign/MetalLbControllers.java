@@ -57,8 +57,7 @@ final class MetalLbControllers {
         new ControllerPodReader(
             options.loadBalancerClasses(), options.namespace(), options.metallbNamespace());
     webhooks =
-        opener.open(
-            KubeResource.labelled("endpointslices", SLICES, WEBHOOK, SliceReader.withUnready()));
+        opener.open(KubeResource.labelled("endpointslices", SLICES, WEBHOOK, new SliceReader()));
   }
 
   /** Takes the watches' news, opens or closes the watches of Pods, and returns the result. */

@@ -169,11 +169,6 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  /** Returns the configuration for a separate fabric8 client, whose requests are not counted. */
-  public Config config() {
-    return config;
-  }
-
   /** Returns the current client. Do not cache it: it is replaced when its connection dies. */
   public HttpClient http() {
     return monitor.current().http();

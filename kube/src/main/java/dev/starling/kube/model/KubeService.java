@@ -46,32 +46,6 @@ public record KubeService(
     ingress = List.copyOf(ingress);
   }
 
-  /** Creates a Service with only the fields that announcing needs. */
-  public KubeService(
-      ObjectName name,
-      String uid,
-      String created,
-      String type,
-      @Nullable String loadBalancerClass,
-      @Nullable String externalTrafficPolicy,
-      SortedMap<String, String> labels,
-      SortedMap<String, String> annotations,
-      List<String> ingress) {
-    this(
-        name,
-        uid,
-        created,
-        type,
-        loadBalancerClass,
-        externalTrafficPolicy,
-        labels,
-        annotations,
-        ingress,
-        ServiceTraffic.NONE,
-        0,
-        ServicePods.USUAL);
-  }
-
   public KubeService withPods(ServicePods next) {
     return new KubeService(
         name,

@@ -34,7 +34,6 @@ final class Inbox {
 
   private News news = new News();
   private boolean closing;
-  private long lost;
 
   private static final class News {
     private @Nullable OwnerPod pod;
@@ -97,8 +96,6 @@ final class Inbox {
         news -> {
           if (news.statuses.size() < STATUSES_MAX || news.statuses.containsKey(name)) {
             news.statuses.put(name, new Status(uid, seen));
-          } else {
-            lost++;
           }
         });
   }
@@ -108,8 +105,6 @@ final class Inbox {
         news -> {
           if (news.conflicts.size() < CONFLICTS_MAX) {
             news.conflicts.add(new Heard(service, conflict));
-          } else {
-            lost++;
           }
         });
   }
@@ -122,11 +117,6 @@ final class Inbox {
 
   synchronized boolean isClosing() {
     return closing;
-  }
-
-  /** Returns the number of updates that were dropped because the inbox was full. */
-  synchronized long lost() {
-    return lost;
   }
 
   private synchronized void put(Consumer<News> change) {

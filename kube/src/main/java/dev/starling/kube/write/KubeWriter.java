@@ -122,11 +122,6 @@ public final class KubeWriter implements AutoCloseable {
     return status;
   }
 
-  /** Returns the number of updates that were dropped because the inbox was full. */
-  public long lost() {
-    return inbox.lost();
-  }
-
   /** Spends up to 800 ms deleting this speaker's status objects, and stops within a second. */
   @Override
   public void close() {

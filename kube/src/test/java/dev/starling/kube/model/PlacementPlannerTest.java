@@ -191,7 +191,10 @@ class PlacementPlannerTest {
             "Cluster",
             World.map(),
             all,
-            ips),
+            ips,
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL),
         World.ready("n1"));
   }
 

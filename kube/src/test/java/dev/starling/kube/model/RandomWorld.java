@@ -154,7 +154,10 @@ final class RandomWorld {
         maybe() ? "Local" : "Cluster",
         someLabels(),
         annotations,
-        ips);
+        ips,
+        ServiceTraffic.NONE,
+        0,
+        ServicePods.USUAL);
   }
 
   private Endpoint[] endpoints() {

@@ -54,7 +54,19 @@ class ResolverTest {
     world.speakers.add(new SpeakerPod("speaker", "iris1", "10.20.30.200", "Running"));
     List<String> ingress = ips.isEmpty() ? List.of() : List.of(ips.replace("-", "").split(" ", -1));
     world.service(
-        new KubeService(WEB, "", "", type, loadBalancerClass, "Cluster", map(), map(), ingress),
+        new KubeService(
+            WEB,
+            "",
+            "",
+            type,
+            loadBalancerClass,
+            "Cluster",
+            map(),
+            map(),
+            ingress,
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL),
         ready("iris1"));
     assertThat(world.reason("web")).isEqualTo(word);
   }
@@ -80,7 +92,19 @@ class ResolverTest {
         new ModelRules(
             ModelRules.anyOf(List.of(own.split(";", -1))), NodeRules.DEFAULTS, "p", List.of());
     world.service(
-        new KubeService(WEB, "", "", "LoadBalancer", of, null, map(), map(), List.of(IP)),
+        new KubeService(
+            WEB,
+            "",
+            "",
+            "LoadBalancer",
+            of,
+            null,
+            map(),
+            map(),
+            List.of(IP),
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL),
         ready("iris1"));
     assertThat(world.owner("web") != null).isEqualTo(announced);
   }

@@ -59,7 +59,10 @@ class SharingTest {
               "Cluster",
               map(),
               map(annotation, value),
-              List.of(IP)),
+              List.of(IP),
+              ServiceTraffic.NONE,
+              0,
+              ServicePods.USUAL),
           ready("iris1"));
     }
     assertThat(world.owner("web")).isNotNull();

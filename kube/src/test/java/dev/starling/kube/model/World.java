@@ -130,7 +130,10 @@ final class World {
         "Cluster",
         map(),
         map("metallb.io/allow-shared-ip", key),
-        List.of(ips));
+        List.of(ips),
+        ServiceTraffic.NONE,
+        0,
+        ServicePods.USUAL);
   }
 
   static KubeNode withCondition(String name, String type, String status) {
@@ -164,7 +167,10 @@ final class World {
         policy,
         labels,
         annotations,
-        List.of(ips));
+        List.of(ips),
+        ServiceTraffic.NONE,
+        0,
+        ServicePods.USUAL);
   }
 
   static Endpoint ready(String node) {

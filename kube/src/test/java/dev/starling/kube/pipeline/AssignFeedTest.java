@@ -19,6 +19,7 @@ import dev.starling.settings.config.Surroundings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -56,7 +57,8 @@ class AssignFeedTest {
     feed.viewInstalled(new View(new ViewId(members.getFirst(), 1), members, List.of()));
     var nodes = new TreeSet<>(List.of(oldestFirst));
     feed.ownersChanged(
-        new Owners(new TreeMap<>(), new TreeSet<>(), new Plan(nodes, List.of()), nodes, leader));
+        new Owners(
+            new TreeMap<>(), new TreeSet<>(), new Plan(nodes, List.of()), nodes, leader, Set.of()));
   }
 
   @Test

@@ -274,7 +274,8 @@ class ClusterPlannerTest {
     assertThat(secrets).containsExactly(new ObjectName("starling-system", "md5"));
     assertThat(planner.unplanned()).isEmpty();
     planner.elected(
-        new Owners(new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), true));
+        new Owners(
+            new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), true, Set.of()));
     assertThat(written.getLast().services()).isEmpty();
     planner.warn(Map.of("default/web", "No session."));
     assertThat(written.getLast().services().values())
@@ -295,7 +296,7 @@ class ClusterPlannerTest {
     SortedMap<ServiceIp, String> byIp = new TreeMap<>();
     byIp.put(ServiceIp.of("192.0.2.130"), "n2");
     var nodes = new TreeSet<>(List.of("n1", "n2"));
-    planner.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
+    planner.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true, Set.of()));
     assertThat(written)
         .singleElement()
         .satisfies(
@@ -310,7 +311,7 @@ class ClusterPlannerTest {
 
     byIp = new TreeMap<>();
     byIp.put(ServiceIp.of("192.0.2.130"), "n1");
-    planner.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
+    planner.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true, Set.of()));
     assertThat(written.getLast().services().get(new ObjectName("default", "web")))
         .extracting(OwnedService::owner)
         .isEqualTo(new Owner.Node("n1", "", "n2"));
@@ -341,7 +342,8 @@ class ClusterPlannerTest {
     Event.PlanChanged change = changes.getLast();
     for (boolean leader : List.of(false, true)) {
       planner.elected(
-          new Owners(new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), leader));
+          new Owners(
+              new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), leader, Set.of()));
     }
 
     assertThat(change.plan().services()).hasSize(1);

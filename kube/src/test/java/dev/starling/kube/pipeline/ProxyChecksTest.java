@@ -203,7 +203,7 @@ class ProxyChecksTest {
                 .formatted(port, spec));
     var slice =
         read(
-            SliceReader.withUnready(),
+            new SliceReader(),
             """
             {'metadata':{'namespace':'default','name':'web-1',
                          'labels':{'kubernetes.io/service-name':'web'}},

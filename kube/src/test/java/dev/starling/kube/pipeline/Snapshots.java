@@ -35,7 +35,10 @@ public final class Snapshots {
             policy,
             web.labels(),
             new TreeMap<>(annotations),
-            web.ingress());
+            web.ingress(),
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL);
     return new Snapshot(
         Snapshot.byName(List.of(changed), KubeService::name),
         plain.endpoints(),
@@ -97,7 +100,10 @@ public final class Snapshots {
             null,
             new TreeMap<>(),
             new TreeMap<>(),
-            List.of(ip));
+            List.of(ip),
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL);
     var endpoint = new KubeEndpoints.Endpoint("n1", true, null);
     return new Snapshot(
         Snapshot.byName(List.of(service), KubeService::name),

@@ -13,6 +13,7 @@ import dev.starling.kube.write.rules.OwnedService;
 import dev.starling.kube.write.rules.Owner;
 import dev.starling.kube.write.rules.ServiceOwners;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -124,7 +125,7 @@ class OwnershipRecordTest {
     return OwnershipRecord.of(
         verdicts,
         uids,
-        new Owners(new TreeMap<>(byIp), new TreeSet<>(linkless), plan, nodes, true),
+        new Owners(new TreeMap<>(byIp), new TreeSet<>(linkless), plan, nodes, true, Set.of()),
         before);
   }
 }

@@ -15,6 +15,7 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.Speaker;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.election.ServiceIp;
@@ -378,7 +379,7 @@ class LoopTest {
   private InMemoryLink joinTwo() throws InterruptedException {
     membership.start(peer -> {});
     String two = Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", "");
-    Event.PlanChanged change = FilePlan.of(Configs.extended(two));
+    Event.PlanChanged change = FilePlan.of(Configs.extended(two), Peering.NONE);
     queue.post(
         routes.isEmpty()
             ? change

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.election.Eligibility;
 import dev.starling.membership.Peer;
 import dev.starling.settings.Configs;
@@ -27,7 +28,7 @@ class FilePlanSourceTest {
   void theStartJoinsAndPostsThePlan() {
     source.start();
 
-    Event.PlanChanged change = FilePlan.of(Configs.extended(Configs.THREE));
+    Event.PlanChanged change = FilePlan.of(Configs.extended(Configs.THREE), Peering.NONE);
     assertThat(calls).containsExactly("join", change);
     assertThat(change.plan().expected()).containsExactly("n1", "n2", "n3");
     assertThat(change.linkPolicy().reservesHostAddresses()).isFalse();
@@ -43,7 +44,7 @@ class FilePlanSourceTest {
     source.reconfigure(two);
 
     var n2 = new Peer("n2", new InetSocketAddress(InetAddress.ofLiteral("192.0.2.2"), 7946));
-    assertThat(calls).containsExactly(List.of(n2), FilePlan.of(two));
+    assertThat(calls).containsExactly(List.of(n2), FilePlan.of(two, Peering.NONE));
   }
 
   @Test
@@ -63,6 +64,6 @@ class FilePlanSourceTest {
   }
 
   private static ServicePlan firstService(String text) {
-    return FilePlan.of(Configs.extended(text)).plan().services().getFirst();
+    return FilePlan.of(Configs.extended(text), Peering.NONE).plan().services().getFirst();
   }
 }

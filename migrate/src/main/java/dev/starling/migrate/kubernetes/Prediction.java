@@ -211,7 +211,7 @@ final class Prediction {
     ClusterReader reader = cluster.reader();
     return new Snapshot(
         new TreeMap<>(),
-        Trees.kept(reader.list("endpointslices.discovery.k8s.io", ""), SliceReader.withUnready()),
+        Trees.kept(reader.list("endpointslices.discovery.k8s.io", ""), new SliceReader()),
         Snapshot.byName(Trees.kept(cluster.nodes(), new NodeReader(_ -> true)), KubeNode::name),
         Snapshot.byName(
             speakers.stream().map(node -> new SpeakerPod(node, node, null, "Running")).toList(),

@@ -46,12 +46,9 @@ public final class FilePlan {
   /**
    * Returns the plan of a file. The plan is equal on all nodes with the same services, whatever
    * their interfaces with the bind address are called.
+   *
+   * @param before the BGP peers of the previous plan
    */
-  public static Event.PlanChanged of(SpeakerSettings config) {
-    return of(config, Peering.NONE);
-  }
-
-  /** As {@link #of(SpeakerSettings)}, after a plan with the BGP peers {@code before}. */
   public static Event.PlanChanged of(SpeakerSettings config, Peering before) {
     SortedSet<String> expected = new TreeSet<>();
     expected.add(config.node());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.announce.l2.LinkPlan;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
@@ -36,7 +37,7 @@ class AddressConfigTest {
             - {name: c, ips: ["fe80::1"], address: none}
             - {name: d, ips: [10.0.0.4]}
             """;
-    assertThat(FilePlan.of(Configs.extended(file)).addresses())
+    assertThat(FilePlan.of(Configs.extended(file), Peering.NONE).addresses())
         .isEqualTo(Map.of("a", AddressMode.OWNER, "b", AddressMode.HEALTHY));
   }
 
@@ -51,7 +52,8 @@ class AddressConfigTest {
               ips: [{ip: 10.0.0.1/24, interfaces: [eth1]}, 10.0.1.1, "fe80::1/64"]
               together: true
               address: link
-            """));
+            """),
+            Peering.NONE);
     ServiceIp outer = ServiceIp.of("10.0.0.1");
     ServiceIp inner = ServiceIp.of("10.0.1.1");
     ServiceIp local = ServiceIp.of("fe80::1");

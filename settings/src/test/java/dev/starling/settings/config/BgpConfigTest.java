@@ -8,6 +8,7 @@ import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.BgpSettings;
 import dev.starling.core.step.bgpplan.PeerCandidate;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.BfdProfile;
@@ -128,7 +129,7 @@ class BgpConfigTest {
 
   @Test
   void onlyServicesWithAnOwnerAreElected() {
-    Event.PlanChanged changed = FilePlan.of(read(FULL, "n1", null));
+    Event.PlanChanged changed = FilePlan.of(read(FULL, "n1", null), Peering.NONE);
 
     assertThat(changed.plan().services().stream().map(each -> each.name() + each.linksOf("n2")))
         .containsExactlyInAnyOrder("flat[*]", "single[bgp/static]", "both[*]");
@@ -138,7 +139,7 @@ class BgpConfigTest {
 
   @Test
   void thePlanHasTheRoutedServices() {
-    BgpPlan plan = FilePlan.of(read(FULL, "n1", null)).bgp();
+    BgpPlan plan = FilePlan.of(read(FULL, "n1", null), Peering.NONE).bgp();
 
     assertThat(plan.peering().router().id()).isEqualTo(ServiceIp.of("10.0.0.1"));
     assertThat(plan.peering().router().listenPort()).isEqualTo(179);
@@ -182,7 +183,7 @@ class BgpConfigTest {
             .split("  # An IP that.*\n", 2);
     String bgp = parts[1].replaceAll("(?m)^( *)# (?!BGP)", "$1");
 
-    assertThat(FilePlan.of(read(parts[0] + bgp, "n2", null)).bgp().services())
+    assertThat(FilePlan.of(read(parts[0] + bgp, "n2", null), Peering.NONE).bgp().services())
         .extracting(RoutedService::name)
         .containsExactly("anycast");
   }

@@ -130,12 +130,25 @@ class ChecksConfigTest {
             new Check(
                 "front",
                 new Check.Test(
-                    tcp, Duration.ofSeconds(2), Duration.ofSeconds(4), new Thresholds(5, 6, 6)),
-                ServiceHealth.EXCLUDED),
+                    tcp,
+                    Duration.ofSeconds(2),
+                    Duration.ofSeconds(4),
+                    new Thresholds(5, 6, 6),
+                    /* owner= */ null,
+                    /* role= */ false),
+                ServiceHealth.EXCLUDED,
+                ServiceHealth.FULL_WEIGHT),
             new Check(
                 "https://[::1]:6443",
-                new Check.Test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
-                ServiceHealth.DEMOTED),
+                new Check.Test(
+                    http,
+                    half,
+                    Duration.ofSeconds(1),
+                    new Thresholds(2, 3, 1),
+                    /* owner= */ null,
+                    /* role= */ false),
+                ServiceHealth.DEMOTED,
+                ServiceHealth.FULL_WEIGHT),
             new Check(
                 "exec pgrep",
                 new Check.Test(
@@ -149,8 +162,15 @@ class ChecksConfigTest {
                 15),
             new Check(
                 "dns _ldap._tcp.example.com SRV",
-                new Check.Test(dns, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
-                ServiceHealth.DEMOTED));
+                new Check.Test(
+                    dns,
+                    half,
+                    Duration.ofSeconds(1),
+                    new Thresholds(2, 3, 1),
+                    /* owner= */ null,
+                    /* role= */ false),
+                ServiceHealth.DEMOTED,
+                ServiceHealth.FULL_WEIGHT));
     List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
     assertThat(options.hooks())
         .isEqualTo(

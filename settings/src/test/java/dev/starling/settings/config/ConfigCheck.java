@@ -3,6 +3,7 @@ package dev.starling.settings.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings.Peer;
 import dev.starling.settings.config.yaml.Faults;
@@ -46,7 +47,7 @@ public final class ConfigCheck {
 
   /** The model of FRR takes whatever the reader accepts, and the merge drops no peer of it. */
   private static void hasAPlan(SpeakerSettings config) {
-    BgpPlan plan = FilePlan.of(config).bgp();
+    BgpPlan plan = FilePlan.of(config, Peering.NONE).bgp();
     assertThat(plan.peering().rejected()).isEmpty();
   }
 

@@ -3,6 +3,7 @@ package dev.starling.settings.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.Configs;
 import dev.starling.settings.ServiceFiles;
 import dev.starling.settings.plan.FilePlan;
@@ -37,7 +38,7 @@ class ConnectionsConfigTest {
           onRelease: [/bin/true], connections.drain: 10s | 10  | true
           """)
   void aServiceInheritsKeyByKey(String own, int seconds, boolean reset) {
-    assertThat(FilePlan.of(Configs.extended(file(own) + FULL)).connections().values())
+    assertThat(FilePlan.of(Configs.extended(file(own) + FULL), Peering.NONE).connections().values())
         .containsExactly(ConnectionRule.of("web", Duration.ofSeconds(seconds)).withReset(reset));
   }
 
@@ -85,7 +86,7 @@ class ConnectionsConfigTest {
   @Test
   void thePlanLacksAnIpThatKeepsNothing() {
     for (String text : List.of(file("address: owner"), file("connections: off") + FULL)) {
-      assertThat(FilePlan.of(Configs.extended(text)).connections()).isEmpty();
+      assertThat(FilePlan.of(Configs.extended(text), Peering.NONE).connections()).isEmpty();
     }
   }
 

@@ -6,6 +6,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
@@ -49,7 +50,7 @@ class PlacementConfigTest {
             ServiceIp.of("192.0.2.81"),
             ServiceHealth.HEALTHY);
 
-    assertThat(FilePlan.of(Configs.extended(FULL)).placement())
+    assertThat(FilePlan.of(Configs.extended(FULL), Peering.NONE).placement())
         .isEqualTo(
             new PlacementRules(
                 new Preference(List.of("n2"), Preference.NEVER),
@@ -61,14 +62,15 @@ class PlacementConfigTest {
   void aCheckOnTheOwnerTurnsFailbackOffUnlessTheFileSetsIt(String top, String own, Duration time) {
     String service = "{name: a, ips: 192.0.2.9, checks: {tcp: 1, when: owner}, " + own + "}";
     PlacementRules rules =
-        FilePlan.of(Configs.extended(HEAD + top + "\nservices: [" + service + "]")).placement();
+        FilePlan.of(Configs.extended(HEAD + top + "\nservices: [" + service + "]"), Peering.NONE)
+            .placement();
     Preference preference = rules.services().firstEntry().getValue().preference();
     assertThat(preference.orElse(rules.defaults()).failback()).isEqualTo(time);
   }
 
   @Test
   void aFileWithoutTheseSettingsHasNoRules() {
-    assertThat(FilePlan.of(Configs.extended(Configs.THREE)).placement())
+    assertThat(FilePlan.of(Configs.extended(Configs.THREE), Peering.NONE).placement())
         .isEqualTo(PlacementRules.NONE);
   }
 

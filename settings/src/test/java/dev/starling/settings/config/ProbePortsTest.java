@@ -2,6 +2,7 @@ package dev.starling.settings.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.ServiceFiles;
 import dev.starling.settings.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ class ProbePortsTest {
       })
   void namedPortsPrecedeTheGuess(String settings, String ports) {
     assertThat(
-            FilePlan.of(Objects.requireNonNull(read(settings).config()))
+            FilePlan.of(Objects.requireNonNull(read(settings).config()), Peering.NONE)
                 .probes()
                 .targets()
                 .entrySet()

@@ -3,6 +3,7 @@ package dev.starling.settings.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class VoterConfigTest {
 
   @Test
   void aVoterNeedsOnlyTheKeyAndThePeers() {
-    var plan = FilePlan.of(Configs.extended(VOTER)).plan();
+    var plan = FilePlan.of(Configs.extended(VOTER), Peering.NONE).plan();
 
     assertThat(plan.voteOnly()).isTrue();
     assertThat(plan.expected()).containsExactly("n1", "n2", "n3");

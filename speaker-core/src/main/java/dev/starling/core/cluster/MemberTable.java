@@ -484,14 +484,6 @@ public final class MemberTable {
     return spoken != null && spoken.isAtLeast(protocol);
   }
 
-  /**
-   * Whether every member is known to speak at least {@code protocol}. Each join makes this false
-   * until the new member's description arrives; see {@link #nodesBelow}.
-   */
-  public boolean allSpeak(Protocol protocol) {
-    return others.stream().allMatch(member -> speaks(member, protocol));
-  }
-
   /** Returns the nodes whose member is known to speak an older protocol than this one, sorted. */
   public List<String> nodesBelow(Protocol protocol) {
     return others.stream()

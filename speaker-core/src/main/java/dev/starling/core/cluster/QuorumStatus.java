@@ -50,11 +50,6 @@ public record QuorumStatus(
     return 2 * members <= expected;
   }
 
-  /** Whether the view has exactly half of the nodes. */
-  public boolean isTie() {
-    return 2 * members == expected;
-  }
-
   /** Whether the missing nodes are enough for a quorum of their own. */
   public boolean missingNodesAreQuorum() {
     return 2 * members < expected;

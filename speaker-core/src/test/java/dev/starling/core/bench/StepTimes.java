@@ -203,7 +203,7 @@ public final class StepTimes {
 
   private void step(Event event) {
     long begin = THREADS.getCurrentThreadCpuTime();
-    List<Effect> effects = speaker.step(event, now);
+    List<Effect> effects = speaker.step(event, now, now);
     longestNanos.merge(change, THREADS.getCurrentThreadCpuTime() - begin, Math::max);
     for (Effect effect : effects) {
       if (effect instanceof Effect.Broadcast(PeerMessage.Extended(var said, _))) {

@@ -90,7 +90,8 @@ class CommandSchedulerTest {
 
   private static ElectionState vacant(Set<ServiceIp> takenOver) {
     SortedSet<String> nodes = Cast.setOf("a");
-    var owners = new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false);
+    var owners =
+        new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false, Set.of());
     return ElectionState.NONE.next(owners, true, false, Set.of(), takenOver, Mandate.NONE);
   }
 
@@ -114,7 +115,12 @@ class CommandSchedulerTest {
     SortedSet<String> nodes = Cast.setOf("a", "b");
     var owners =
         new Owners(
-            new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
+            new TreeMap<>(Map.of(IP, owner)),
+            new TreeSet<>(),
+            Cast.plan(nodes),
+            nodes,
+            false,
+            Set.of());
     return ElectionState.NONE.next(owners, true, false, draining, Set.of(), Mandate.NONE);
   }
 

@@ -153,7 +153,8 @@ class OwnerCheckTest {
     Map<ServiceIp, String> owners = owner == null ? Map.of() : Map.of(IP, owner);
     election =
         election.next(
-            new Owners(new TreeMap<>(owners), new TreeSet<>(), Cast.plan(nodes), nodes, false),
+            new Owners(
+                new TreeMap<>(owners), new TreeSet<>(), Cast.plan(nodes), nodes, false, Set.of()),
             true,
             false,
             draining,

@@ -85,20 +85,21 @@ public final class LargeCluster {
             Set.of(),
             /* reservesHostAddresses= */ true);
     var plan = new Plan(new TreeSet<>(nodes), services);
-    core.step(new Event.PlanChanged(plan, policy, /* asked= */ false), now);
-    core.step(new Event.LinksConfigured(), now);
+    core.step(new Event.PlanChanged(plan, policy, /* asked= */ false), now, now);
+    core.step(new Event.LinksConfigured(), now, now);
     if (up > 0) {
-      core.step(new Event.ViewInstalled(new View(view, members.subList(0, up), List.of())), now);
+      core.step(
+          new Event.ViewInstalled(new View(view, members.subList(0, up), List.of())), now, now);
     }
     var described =
         PeerMessage.Described.ofThisRelease(
             1, view, new Description(true, false, links), true, new TreeSet<>());
     members.stream()
         .skip(1)
-        .forEach(member -> core.step(new Event.MessageReceived(member, described), now));
+        .forEach(member -> core.step(new Event.MessageReceived(member, described), now, now));
     for (int i = 0; i < 4; i++) {
       now += 2_000_000_000L;
-      core.step(new Event.TimePassed(), now);
+      core.step(new Event.TimePassed(), now, now);
     }
     nodes.forEach(node -> report(node, Map.of()));
   }

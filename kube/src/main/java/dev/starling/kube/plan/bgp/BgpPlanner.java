@@ -108,10 +108,6 @@ public final class BgpPlanner {
     return names;
   }
 
-  public Result plan(Snapshot snapshot, BgpObjects objects, Setup setup) {
-    return plan(snapshot, objects, setup, List.of());
-  }
-
   /** Plans from accepted objects, and reports the changes that were {@code refused}. */
   public Result plan(Snapshot snapshot, BgpObjects objects, Setup setup, List<Rejection> refused) {
     Admissions admissions = admit(snapshot, setup);

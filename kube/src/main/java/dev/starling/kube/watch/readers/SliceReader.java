@@ -47,7 +47,6 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   private final Interner<Endpoint> shared = new Interner<>();
 
   private final Interner<Hints> sharedHints = new Interner<>();
-  private final boolean keepsUnready;
 
   private record Slice(
       Metadata metadata, String addressType, List<Entry> endpoints, List<Port> ports) {}
@@ -90,22 +89,9 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     }
   }
 
-  public SliceReader() {
-    this(false);
-  }
-
-  private SliceReader(boolean keepsUnready) {
-    this.keepsUnready = keepsUnready;
-  }
-
-  /** Returns a reader that also keeps an endpoint of each node where none is ready. */
-  public static SliceReader withUnready() {
-    return new SliceReader(true);
-  }
-
-  /** Returns a reader like {@link #withUnready} that also keeps the ready Pods. */
+  /** Returns a reader that also keeps the ready Pods. */
   public static ObjectReader<CountedSlice> counting() {
-    return withUnready()::readCounted;
+    return new SliceReader()::readCounted;
   }
 
   private @Nullable ApiObject<CountedSlice> readCounted(JsonParser json) throws IOException {
@@ -138,11 +124,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     List<Endpoint> endpoints = new ArrayList<>();
     for (Entry entry : slice.endpoints) {
       Endpoint read = entry.endpoint();
-      boolean servable = read.isServable();
-      if (servable || keepsUnready) {
-        boolean ready = keepsUnready ? read.isReady() : servable;
-        endpoints.add(shared.one(new Endpoint(read.node(), ready, servable)));
-      }
+      endpoints.add(shared.one(new Endpoint(read.node(), read.isReady(), read.isServable())));
     }
     Set<Endpoint> onePerNode = new TreeSet<>(BY_NODE);
     endpoints.stream().filter(Endpoint::isReady).forEach(onePerNode::add);

@@ -257,11 +257,6 @@ public final class Registrar {
     return since;
   }
 
-  /** Returns whether the queue is empty. A write in flight does not count. */
-  public boolean isIdle() {
-    return outbox.size() == 0;
-  }
-
   /** Returns the counters and the state for the status and the metrics. */
   public WriterStatus status(long nowNanos) {
     SortedMap<String, Long> dropped = new TreeMap<>();

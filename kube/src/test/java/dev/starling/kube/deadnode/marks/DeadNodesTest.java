@@ -13,6 +13,8 @@ import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.membership.MemberId;
@@ -141,7 +143,18 @@ class DeadNodesTest {
       annotations.put(Scope.ANNOTATION, annotation);
     }
     return new KubeService(
-        shop(name), "", "", "LoadBalancer", type, null, new TreeMap<>(), annotations, ips);
+        shop(name),
+        "",
+        "",
+        "LoadBalancer",
+        type,
+        null,
+        new TreeMap<>(),
+        annotations,
+        ips,
+        ServiceTraffic.NONE,
+        0,
+        ServicePods.USUAL);
   }
 
   private static Snapshot snapshot(Map<String, String> annotationByService) {

@@ -119,7 +119,10 @@ class BalanceRulesTest {
 
     var ports = List.of(new Balance.Port(true, 2), new Balance.Port(false, 3));
     var balance = new Balance(List.of(new Balance.Group("app/a", ports, false, 1, Map.of())));
-    assertThat(rule(V4)).isEqualTo(ConnectionRule.of("app/a", drain).withActiveActive(balance));
+    assertThat(rule(V4))
+        .isEqualTo(
+            new ConnectionRule(
+                "app/a", drain, /* reset= */ false, /* hasBackend= */ true, balance));
   }
 
   @ParameterizedTest

@@ -207,7 +207,7 @@ public final class BgpCluster {
 
   public BgpPlanner.Result plan(
       BgpPlanner planner, String node, Snapshot snapshot, BgpObjects bgpObjects) {
-    return planner.plan(snapshot, bgpObjects, setup(node));
+    return planner.plan(snapshot, bgpObjects, setup(node), List.of());
   }
 
   BgpPlanner.Setup setup(String node) {

@@ -85,7 +85,7 @@ class ConnectionRulesTest {
             + "'endpoints':"
             + List.of(endpoints)
             + "}";
-    cluster.endpoints.put("a", BgpCluster.read(SliceReader.withUnready(), json));
+    cluster.endpoints.put("a", BgpCluster.read(new SliceReader(), json));
   }
 
   private void add(String name, String annotations, String spec) {

@@ -12,6 +12,8 @@ import dev.starling.frr.model.Export;
 import dev.starling.kube.accept.rules.Acceptance;
 import dev.starling.kube.model.AdvertisedPool;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.plan.Unplanned;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -412,7 +414,10 @@ class IpsInUseTest extends ReviewCase {
                 null,
                 it.labels(),
                 it.annotations(),
-                it.ingress()));
+                it.ingress(),
+                ServiceTraffic.NONE,
+                0,
+                ServicePods.USUAL));
     assertThat(running.review().accepted().kept()).isEmpty();
   }
 

@@ -17,6 +17,8 @@ import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.bgp.BgpObjects;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Planner;
@@ -353,7 +355,18 @@ class ServiceRoutesTest {
       cluster.services.put(
           name,
           new KubeService(
-              name, "", "", web.type(), null, null, web.labels(), web.annotations(), ip));
+              name,
+              "",
+              "",
+              web.type(),
+              null,
+              null,
+              web.labels(),
+              web.annotations(),
+              ip,
+              ServiceTraffic.NONE,
+              0,
+              ServicePods.USUAL));
       cluster.endpointsOn(name.name(), "n2");
     }
     BgpPlan first = cluster.plan().bgp();

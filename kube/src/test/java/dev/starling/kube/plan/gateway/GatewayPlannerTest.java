@@ -7,6 +7,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.plan.ClusterRules;
 import dev.starling.kube.plan.PlanAddition;
@@ -75,7 +77,10 @@ class GatewayPlannerTest {
               null,
               new TreeMap<>(),
               all,
-              List.of(IPV4.text(), IPV6.text())));
+              List.of(IPV4.text(), IPV6.text()),
+              ServiceTraffic.NONE,
+              0,
+              ServicePods.USUAL));
     }
     var snapshot = new Snapshot(services, List.of(), new TreeMap<>(), new TreeMap<>(), null);
     var good = Objects.requireNonNull(ConfigFile.read(SETTINGS, Surroundings.named("n1")).config());

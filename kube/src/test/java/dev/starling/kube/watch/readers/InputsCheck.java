@@ -15,6 +15,8 @@ import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.model.bgp.BgpObject;
@@ -76,7 +78,10 @@ final class InputsCheck {
           "Local",
           new TreeMap<>(),
           new TreeMap<>(),
-          List.of("192.0.2.10", "2001:db8::10"));
+          List.of("192.0.2.10", "2001:db8::10"),
+          ServiceTraffic.NONE,
+          0,
+          ServicePods.USUAL);
 
   private InputsCheck() {}
 

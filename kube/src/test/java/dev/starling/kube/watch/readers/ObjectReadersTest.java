@@ -103,15 +103,16 @@ class ObjectReadersTest {
           SECRET, new SecretReader("secretkey"));
 
   @Test
-  void ofTheEndpointsThatCanServeOnePerNodeIsKept() {
+  void theBestEndpointOfEachNodeIsKept() {
     assertThat(Reading.kept(new SliceReader(), SLICE))
         .isEqualTo(
             new KubeEndpoints(
                 new ObjectName("shop", "web"),
                 List.of(
                     new Endpoint(null, true, true),
-                    new Endpoint("n1", true, true),
-                    new Endpoint("n2", true, true))));
+                    new Endpoint("n1", false, true),
+                    new Endpoint("n2", true, true),
+                    new Endpoint("n3", false, false))));
   }
 
   @Test

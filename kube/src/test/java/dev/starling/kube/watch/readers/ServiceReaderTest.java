@@ -102,7 +102,10 @@ class ServiceReaderTest {
                 null,
                 new TreeMap<>(),
                 new TreeMap<>(),
-                List.of()));
+                List.of(),
+                ServiceTraffic.NONE,
+                0,
+                ServicePods.USUAL));
   }
 
   @Test

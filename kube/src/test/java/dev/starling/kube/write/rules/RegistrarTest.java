@@ -272,7 +272,8 @@ class RegistrarTest extends RegistrarCase {
     written();
     registrar.leave(nowNanos);
     assertThat(all(new WriteOutcome.Deleted())).hasSize(2);
-    assertThat(registrar.isIdle()).isTrue();
+    pass(60_000);
+    assertThat(written()).isEmpty();
   }
 
   @Test

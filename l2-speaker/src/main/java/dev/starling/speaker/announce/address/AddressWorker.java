@@ -339,12 +339,10 @@ public final class AddressWorker {
     return new AddressReport(modes, links, unmanaged.warnings());
   }
 
-  /** Removes the speaker's addresses. If netlink hangs, they expire. */
-  public void close() throws InterruptedException {
-    close(System.nanoTime());
-  }
-
-  /** The same, but waits for a late thread until {@code limitNanos}. */
+  /**
+   * Removes the speaker's addresses, and waits for a late thread until {@code limitNanos}. If
+   * netlink hangs, they expire.
+   */
   public void close(long limitNanos) throws InterruptedException {
     closed = true;
     wake();

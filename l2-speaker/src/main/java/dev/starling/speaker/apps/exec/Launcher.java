@@ -50,14 +50,8 @@ public final class Launcher {
    * Runs a program, and kills it with its descendants at the timeout or at an interrupt.
    *
    * @param variables additions to the environment
+   * @param wanted is asked as late as possible, because a busy host delays the preparations
    */
-  public static Exit run(
-      Program program, Map<String, String> variables, Duration timeout, Leftovers leftovers)
-      throws InterruptedException {
-    return run(program, variables, timeout, leftovers, () -> true);
-  }
-
-  /** Asks {@code wanted} as late as possible, because a busy host delays the preparations. */
   public static Exit run(
       Program program,
       Map<String, String> variables,

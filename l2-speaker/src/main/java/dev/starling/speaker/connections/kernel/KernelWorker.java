@@ -244,12 +244,10 @@ public final class KernelWorker {
     return all;
   }
 
-  /** Applies the last rules, and leaves them to expire. */
-  public void close() throws InterruptedException {
-    close(System.nanoTime());
-  }
-
-  /** The same, but waits for late threads until {@code limitNanos}. */
+  /**
+   * Applies the last rules, and leaves them to expire. Waits for late threads until {@code
+   * limitNanos}.
+   */
   public synchronized void close(long limitNanos) throws InterruptedException {
     closed = true;
     Parts running = parts;

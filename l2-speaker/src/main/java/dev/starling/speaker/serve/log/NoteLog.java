@@ -1,7 +1,6 @@
 package dev.starling.speaker.serve.log;
 
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -77,16 +76,6 @@ public final class NoteLog {
   public void finish(long nowNanos) {
     seconds.forEach((event, second) -> tell(event, second.leftOut, nowNanos));
     seconds.clear();
-  }
-
-  /** When {@link #settle} has something to tell; empty while no line is left out. */
-  public OptionalLong nextDeadline(long nowNanos) {
-    OptionalLong left =
-        seconds.values().stream()
-            .filter(second -> second.leftOut > 0)
-            .mapToLong(second -> Math.max(0, second.startNanos + SECOND_NANOS - nowNanos))
-            .min();
-    return left.isEmpty() ? left : OptionalLong.of(nowNanos + left.getAsLong());
   }
 
   private static Second started(long nowNanos) {

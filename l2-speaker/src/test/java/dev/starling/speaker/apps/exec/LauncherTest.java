@@ -39,7 +39,7 @@ class LauncherTest {
       assertThatIOException().isThrownBy(builder::start).matches(Shortage::explains);
     }
     Files.delete(file);
-    assertThat(Launcher.run(program, Map.of(), LONG, Leftovers.KILL).kind())
+    assertThat(Launcher.run(program, Map.of(), LONG, Leftovers.KILL, () -> true).kind())
         .isEqualTo(Exit.Kind.ABORTED);
   }
 
@@ -180,13 +180,13 @@ class LauncherTest {
   }
 
   private static String error(Program program) throws InterruptedException {
-    return Launcher.run(program, Map.of(), LONG, Leftovers.KILL).error().reveal();
+    return Launcher.run(program, Map.of(), LONG, Leftovers.KILL, () -> true).error().reveal();
   }
 
   private Exit run(String script, Duration timeout, Leftovers leftovers)
       throws InterruptedException {
     Program program = new Program(List.of("sh", "-c", script), null);
-    return Launcher.run(program, Map.of("DIR", folder.toString()), timeout, leftovers);
+    return Launcher.run(program, Map.of("DIR", folder.toString()), timeout, leftovers, () -> true);
   }
 
   private static int descriptors() throws IOException {

@@ -279,7 +279,7 @@ class HookRunnerTest {
     var nodes = new TreeSet<>(List.of("n1", "n2"));
     Plan plan = new Plan(nodes, List.of(), "");
     runner.ownersChanged(
-        new Owners(owners, new TreeSet<>(), plan, nodes, false),
+        new Owners(owners, new TreeSet<>(), plan, nodes, false, Set.of()),
         settled,
         false,
         Set.of(),

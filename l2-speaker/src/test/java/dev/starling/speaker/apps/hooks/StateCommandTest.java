@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.core.Owners;
 import dev.starling.core.health.Mandate;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.Configs;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.plan.FilePlan;
@@ -200,7 +201,14 @@ class StateCommandTest {
     runner.configure(config);
     var byIp = new TreeMap<>(Map.of(config.services().getFirst().ips().getFirst(), owner));
     var nodes = new TreeSet<>(Set.of("n1", "n2"));
-    var owners = new Owners(byIp, new TreeSet<>(), FilePlan.of(config).plan(), nodes, false);
+    var owners =
+        new Owners(
+            byIp,
+            new TreeSet<>(),
+            FilePlan.of(config, Peering.NONE).plan(),
+            nodes,
+            false,
+            Set.of());
     runner.ownersChanged(owners, true, false, Set.of(), Set.of(), Mandate.NONE);
   }
 

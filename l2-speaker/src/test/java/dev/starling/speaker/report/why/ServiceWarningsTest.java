@@ -184,7 +184,8 @@ class ServiceWarningsTest {
             new TreeSet<>(),
             new Plan(nodes, state().catalog().services()),
             nodes,
-            leader);
+            leader,
+            Set.of());
     Map<String, String> texts = Map.of();
     for (int i = 0; i < seconds; i += 2) {
       nowNanos += 2_000_000_000L;

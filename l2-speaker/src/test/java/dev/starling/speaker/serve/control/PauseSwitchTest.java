@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.Owners;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
@@ -213,7 +214,7 @@ class PauseSwitchTest {
         new Owners(
             new TreeMap<>(byIp),
             new TreeSet<>(),
-            FilePlan.of(Configs.extended(SETTINGS)).plan(),
+            FilePlan.of(Configs.extended(SETTINGS), Peering.NONE).plan(),
             new TreeSet<>(),
             false,
             Set.of()));

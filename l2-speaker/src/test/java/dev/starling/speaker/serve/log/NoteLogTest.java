@@ -32,12 +32,10 @@ class NoteLogTest {
   void aBurstIsTwentyLinesAndACount() {
     claim(1_000, 0);
     assertThat(messages()).hasSize(20);
-    assertThat(log.nextDeadline(0)).hasValue(SECOND);
     log.settle(SECOND - 1);
     assertThat(messages()).hasSize(20);
     log.settle(SECOND);
     assertThat(messages()).hasSize(21).last().isEqualTo("and 980 more lines of claimed");
-    assertThat(log.nextDeadline(SECOND)).isEmpty();
   }
 
   @Test

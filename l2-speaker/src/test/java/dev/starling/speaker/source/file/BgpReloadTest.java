@@ -3,6 +3,7 @@ package dev.starling.speaker.source.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.frr.model.Password;
 import dev.starling.settings.config.Surroundings;
 import dev.starling.settings.plan.FilePlan;
@@ -108,7 +109,7 @@ class BgpReloadTest {
         .isInstanceOf(Outcome.Applied.class);
     assertThat(source.inForce().bgp().peers()).hasSize(2);
     assertThat(reload(PLAIN)).isInstanceOf(Outcome.Applied.class);
-    assertThat(FilePlan.of(source.inForce()).bgp()).isEqualTo(BgpPlan.NONE);
+    assertThat(FilePlan.of(source.inForce(), Peering.NONE).bgp()).isEqualTo(BgpPlan.NONE);
 
     assertThat(reload(BGP.replace("1s", "2s")))
         .asString()

@@ -21,11 +21,6 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
     this(name, test, onFailure, weight, /* standby= */ false);
   }
 
-  /** A check that has no weight. */
-  public Check(String name, Test test, ServiceHealth onFailure) {
-    this(name, test, onFailure, ServiceHealth.FULL_WEIGHT);
-  }
-
   /** Returns a check with {@code when: standby}. */
   static Check ofStandby(String name, Test test) {
     return new Check(name, test, ServiceHealth.HEALTHY, /* weight= */ 0, /* standby= */ true);
@@ -48,10 +43,6 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
       Thresholds thresholds,
       @Nullable Owner owner,
       boolean role) {
-    /** A test that every node runs. */
-    public Test(CheckProbe probe, Duration interval, Duration timeout, Thresholds thresholds) {
-      this(probe, interval, timeout, thresholds, /* owner= */ null, /* role= */ false);
-    }
 
     /** Returns how long a passing test may take to notice that the application has died. */
     public Duration lag() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.Configs;
 import dev.starling.settings.config.AssignConfigTest;
 import dev.starling.settings.config.ConfigFile;
@@ -40,9 +41,14 @@ class BalanceConfigTest {
             new Balance.Port(true, 53), new Balance.Port(false, 443), new Balance.Port(true, 443));
     var group = new Balance.Group("web", ports, true, 1, Map.of("n1", 3, "n2", 0));
     var rule =
-        ConnectionRule.of("web", Balance.DRAIN).withActiveActive(new Balance(List.of(group)));
+        new ConnectionRule(
+            "web",
+            Balance.DRAIN,
+            /* reset= */ false,
+            /* hasBackend= */ true,
+            new Balance(List.of(group)));
 
-    assertThat(FilePlan.of(Configs.extended(file(FULL))).connections().values())
+    assertThat(FilePlan.of(Configs.extended(file(FULL)), Peering.NONE).connections().values())
         .containsExactly(rule, rule);
   }
 
@@ -57,7 +63,7 @@ class BalanceConfigTest {
         "balance: {hash: ~, weights: , ports: }"
       })
   void theDefaultIsEqualSharesOfAllPorts(String own) {
-    assertThat(FilePlan.of(Configs.extended(file(own))).connections().values())
+    assertThat(FilePlan.of(Configs.extended(file(own)), Peering.NONE).connections().values())
         .map(Balance::of)
         .containsOnly(Balance.even("web"));
   }

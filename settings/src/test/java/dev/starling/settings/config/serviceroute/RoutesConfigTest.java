@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.Configs;
 import dev.starling.settings.ServiceFiles;
 import dev.starling.settings.config.ConfigFile;
@@ -31,7 +32,7 @@ class RoutesConfigTest {
   }
 
   private static List<ServiceRoute> routes(String routes) {
-    return ServiceRoutePlan.routesOf(FilePlan.of(Configs.extended(file(routes))));
+    return ServiceRoutePlan.routesOf(FilePlan.of(Configs.extended(file(routes)), Peering.NONE));
   }
 
   private static List<String> faults(String text) {

@@ -3,6 +3,7 @@ package dev.starling.settings.config.spread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.ownership.spread.SpreadPlan;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.Configs;
 import dev.starling.settings.config.FeatureRows;
 import dev.starling.settings.plan.FilePlan;
@@ -13,8 +14,9 @@ class SpreadConfigTest {
 
   @Test
   void thePlanIsEvenOnlyIfTheFileSaysSo() {
-    assertThat(SpreadPlan.isEven(FilePlan.of(Configs.extended(FULL)))).isTrue();
-    assertThat(SpreadPlan.isEven(FilePlan.of(Configs.extended(Configs.THREE)))).isFalse();
+    assertThat(SpreadPlan.isEven(FilePlan.of(Configs.extended(FULL), Peering.NONE))).isTrue();
+    assertThat(SpreadPlan.isEven(FilePlan.of(Configs.extended(Configs.THREE), Peering.NONE)))
+        .isFalse();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.HolderReport.Flag;
 import dev.starling.core.connections.requests.RingMemory;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConfigFile;
@@ -32,7 +33,8 @@ class FinalDrainsTest {
             + "}]}";
     var plan =
         FilePlan.of(
-            Objects.requireNonNull(ConfigFile.read(file, Surroundings.named("n1")).config()));
+            Objects.requireNonNull(ConfigFile.read(file, Surroundings.named("n1")).config()),
+            Peering.NONE);
     return drains.apply(plan, Duration.ofMinutes(minute).toNanos()).connections().get(IP);
   }
 

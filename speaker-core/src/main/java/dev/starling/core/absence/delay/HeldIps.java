@@ -60,13 +60,6 @@ public record HeldIps(boolean partial, SortedMap<ServiceIp, Entry> entries) {
     return entry == null ? 0 : entry.delayNanos;
   }
 
-  /** Adds what the host's previous speaker has declared, which this one cannot know yet. */
-  public HeldIps completedBy(HeldIps earlier) {
-    var all = new TreeMap<>(earlier.entries);
-    all.putAll(entries);
-    return new HeldIps(/* partial= */ false, all);
-  }
-
   public List<Byte> encode() {
     Map<Entry, List<ServiceIp>> groups = new LinkedHashMap<>();
     entries.forEach((ip, entry) -> groups.computeIfAbsent(entry, _ -> new ArrayList<>()).add(ip));

@@ -31,10 +31,6 @@ public record ConnectionRule(
     return new ConnectionRule(service, drain, reset, next, activeActive);
   }
 
-  public ConnectionRule withActiveActive(@Nullable ActiveActive next) {
-    return new ConnectionRule(service, drain, reset, hasBackend, next);
-  }
-
   public boolean drains() {
     return drain.isPositive();
   }

@@ -27,11 +27,6 @@ public sealed interface KernelReport {
       implements KernelReport {
     public static final Support NONE =
         new Support(/* forwards= */ false, /* resets= */ false, Collections.emptySortedMap());
-
-    /** Returns the report of a host that can both forward and reset. */
-    public static Support full(SortedMap<String, List<LinkAddress>> cards) {
-      return new Support(/* forwards= */ true, /* resets= */ true, cards);
-    }
   }
 
   /** The kernel has taken or refused the {@link KernelRequest.Forward} with this number. */

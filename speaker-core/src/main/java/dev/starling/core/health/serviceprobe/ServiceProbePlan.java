@@ -63,9 +63,6 @@ public record ServiceProbePlan(
    */
   public record Target(
       String service, @Nullable Set<String> nodes, boolean checked, boolean guessed, Pods pods) {
-    public Target(String service, @Nullable Set<String> nodes, boolean checked) {
-      this(service, nodes, checked, false, Pods.NONE);
-    }
 
     /**
      * Whether a network policy sees a peer's own address through this node, but not through all.

@@ -45,7 +45,11 @@ class TrialTest {
     for (int round = 0; round < 4; round++) {
       assertThat(trial.hasFailed()).isFalse();
       trial.record(
-          seen.score(new ServiceProbePlan.Target("web", null, true), true), round * SECOND);
+          seen.score(
+              new ServiceProbePlan.Target(
+                  "web", null, true, /* guessed= */ false, ServiceProbePlan.Pods.NONE),
+              true),
+          round * SECOND);
     }
     assertThat(trial.hasFailed()).as(what).isEqualTo(fails);
   }
@@ -57,7 +61,15 @@ class TrialTest {
             replies("true 5 0 UNKNOWN"),
             replies("true 16 0 UNKNOWN"),
             Observation.Clients.ACCEPTED);
-    assertThat(seen.score(new ServiceProbePlan.Target("web", Set.of("n1", "n2"), false), true))
+    assertThat(
+            seen.score(
+                new ServiceProbePlan.Target(
+                    "web",
+                    Set.of("n1", "n2"),
+                    false,
+                    /* guessed= */ false,
+                    ServiceProbePlan.Pods.NONE),
+                true))
         .isNull();
   }
 

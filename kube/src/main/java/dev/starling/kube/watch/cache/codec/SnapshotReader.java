@@ -48,7 +48,7 @@ final class SnapshotReader {
               new ServiceReader(_ -> true),
               (key, service) -> services.put(key, StoredServices.restore(service)));
       case SnapshotWriter.SLICES ->
-          objects(json, SliceReader.withUnready(), (_, slice) -> endpoints.add(slice));
+          objects(json, new SliceReader(), (_, slice) -> endpoints.add(slice));
       case SnapshotWriter.NODES ->
           objects(json, new NodeReader(_ -> true), (key, node) -> nodes.put(key.name(), node));
       case SnapshotWriter.PODS ->

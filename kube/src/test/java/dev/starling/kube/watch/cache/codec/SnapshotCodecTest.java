@@ -12,6 +12,8 @@ import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.L2Advertisement.Preference;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServicePods;
+import dev.starling.kube.model.ServiceTraffic;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import java.io.ByteArrayInputStream;
@@ -128,7 +130,10 @@ class SnapshotCodecTest {
             "Local",
             new TreeMap<>(Map.of("app", "wéb\n\"")),
             new TreeMap<>(Map.of("starling.dev/policy", "unique")),
-            List.of("192.0.2.10", ""));
+            List.of("192.0.2.10", ""),
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL);
     KubeService plain =
         new KubeService(
             new ObjectName("", "x"),
@@ -139,7 +144,10 @@ class SnapshotCodecTest {
             null,
             new TreeMap<>(),
             new TreeMap<>(),
-            List.of());
+            List.of(),
+            ServiceTraffic.NONE,
+            0,
+            ServicePods.USUAL);
     KubeNode node =
         new KubeNode(
             "n1",
