@@ -5,6 +5,7 @@ import dev.starling.arpndp.responder.Announcements;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
@@ -126,7 +127,30 @@ public final class Cast {
 
   static PeerMessage.Described said(
       long sequence, View view, Description description, boolean established) {
-    return PeerMessage.Described.ofThisRelease(sequence, view.id(), description, established, MACS);
+    try {
+      return PeerMessage.Described.ofThisRelease(
+          sequence, view.id(), description, established, MACS);
+    } catch (NoSuchMethodError _) {
+      return saidInTheLastRelease(sequence, view.id(), description, established);
+    }
+  }
+
+  /**
+   * For 0.4: {@link RestBenchmark} also runs against that release's jars, whose message has the
+   * protocol among its MAC addresses.
+   */
+  private static PeerMessage.Described saidInTheLastRelease(
+      long sequence, ViewId view, Description description, boolean established) {
+    try {
+      Object macs =
+          Protocol.class.getMethod("addTo", SortedSet.class).invoke(Protocol.CURRENT, MACS);
+      return PeerMessage.Described.class
+          .getConstructor(
+              long.class, ViewId.class, Description.class, boolean.class, SortedSet.class)
+          .newInstance(sequence, view, description, established, macs);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("neither this build nor the last release", e);
+    }
   }
 
   /** Adds the one field that every speaker sends: a report of no links. */

@@ -129,24 +129,12 @@ class ChecksConfigTest {
         .containsExactly(
             new Check(
                 "front",
-                new Check.Test(
-                    tcp,
-                    Duration.ofSeconds(2),
-                    Duration.ofSeconds(4),
-                    new Thresholds(5, 6, 6),
-                    /* owner= */ null,
-                    /* role= */ false),
+                test(tcp, Duration.ofSeconds(2), Duration.ofSeconds(4), new Thresholds(5, 6, 6)),
                 ServiceHealth.EXCLUDED,
                 ServiceHealth.FULL_WEIGHT),
             new Check(
                 "https://[::1]:6443",
-                new Check.Test(
-                    http,
-                    half,
-                    Duration.ofSeconds(1),
-                    new Thresholds(2, 3, 1),
-                    /* owner= */ null,
-                    /* role= */ false),
+                test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
                 ServiceHealth.DEMOTED,
                 ServiceHealth.FULL_WEIGHT),
             new Check(
@@ -162,13 +150,7 @@ class ChecksConfigTest {
                 15),
             new Check(
                 "dns _ldap._tcp.example.com SRV",
-                new Check.Test(
-                    dns,
-                    half,
-                    Duration.ofSeconds(1),
-                    new Thresholds(2, 3, 1),
-                    /* owner= */ null,
-                    /* role= */ false),
+                test(dns, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
                 ServiceHealth.DEMOTED,
                 ServiceHealth.FULL_WEIGHT));
     List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
@@ -181,6 +163,13 @@ class ChecksConfigTest {
                 Collections.emptySortedMap(),
                 Duration.ofMinutes(1),
                 "/etc/starling/webhook"));
+  }
+
+  /** A test that every node runs. */
+  private static Check.Test test(
+      CheckProbe probe, Duration interval, Duration timeout, Thresholds thresholds) {
+    return new Check.Test(
+        probe, interval, timeout, thresholds, /* owner= */ null, /* role= */ false);
   }
 
   @Test

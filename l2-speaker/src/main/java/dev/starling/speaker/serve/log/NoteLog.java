@@ -11,8 +11,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * those that are left out. Of one thread: the loop's.
  *
  * <p>A second begins with the first line of its kind. Lines that are left out are told by the next
- * call of {@link #settle} or {@link #write} after it has ended, so the loop is to wake up for
- * {@link #nextDeadline}.
+ * call of {@link #settle} or {@link #write} after it has ended.
  */
 public final class NoteLog {
   /** Twenty lines show what happens; the thousandth tells nothing new. */
