@@ -80,7 +80,6 @@ public record Plan(
       }
     }
     links.remove(ServicePlan.ROUTED);
-    links.remove(ServicePlan.PROVIDED);
     return links;
   }
 }

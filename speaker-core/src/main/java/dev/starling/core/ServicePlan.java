@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param unique whether a side without a quorum stays silent
  * @param why for some or all of the ineligible nodes, the reason in one word. Services may share
  *     the map: it is not copied, and must not be modified
+ * @param delivery usually null; else the word for an optional feature that has something outside
+ *     the cluster deliver the IPs to their owner. The links then decide only which nodes are
+ *     candidates, and answer no ARP or NDP for the service
  */
 public record ServicePlan(
     String name,
@@ -28,7 +31,8 @@ public record ServicePlan(
     @Nullable ServiceIp key,
     Eligibility eligibility,
     boolean unique,
-    SortedMap<String, String> why) {
+    SortedMap<String, String> why,
+    @Nullable String delivery) {
   /** Stands among {@link Terms#links} for every link with {@link LinkState#general}. */
   public static final String ANY_LINK = "*";
 
@@ -38,15 +42,39 @@ public record ServicePlan(
    */
   public static final String ROUTED = "bgp/static";
 
-  /**
-   * Stands among the links of a service that a provider routes. No node has it: the other links
-   * decide which nodes are candidates, but answer no ARP or NDP for the service.
-   */
-  public static final String PROVIDED = "provider/api";
-
   /** Copies the IPs. */
   public ServicePlan {
     ips = Collections.unmodifiableSortedSet(new TreeSet<>(ips));
+  }
+
+  /** Creates a service that the nodes announce themselves. */
+  public ServicePlan(
+      String name,
+      SortedSet<ServiceIp> ips,
+      @Nullable ServiceIp key,
+      Eligibility eligibility,
+      boolean unique,
+      SortedMap<String, String> why) {
+    this(name, ips, key, eligibility, unique, why, null);
+  }
+
+  /** Returns this service with an external {@link #delivery}. */
+  public ServicePlan deliveredBy(String word) {
+    return new ServicePlan(name, ips, key, eligibility, unique, why, word);
+  }
+
+  /**
+   * Returns link names of this service in the form that other speakers and tools read. The status
+   * and the digest of a service list have no field for the {@link #delivery}, and list its word
+   * among the links.
+   */
+  public SortedSet<String> asPublished(SortedSet<String> links) {
+    if (delivery == null || links.isEmpty()) {
+      return links;
+    }
+    SortedSet<String> all = new TreeSet<>(links);
+    all.add(delivery);
+    return all;
   }
 
   /** Creates a service whose IPs are elected separately, on the same terms for all nodes. */
@@ -80,12 +108,12 @@ public record ServicePlan(
 
   /** Whether the service has an owner but is not announced on layer 2. */
   public boolean isRouted() {
-    return hasLink(ROUTED) || isProvided();
+    return hasLink(ROUTED) || isDelivered();
   }
 
-  /** Whether a provider routes the service's IPs to their owner. */
-  public boolean isProvided() {
-    return hasLink(PROVIDED);
+  /** Whether something outside the cluster delivers the service's IPs to their owner. */
+  public boolean isDelivered() {
+    return delivery != null;
   }
 
   private boolean hasLink(String name) {

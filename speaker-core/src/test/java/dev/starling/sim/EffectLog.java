@@ -4,6 +4,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.PeerMessage;
+import dev.starling.core.Plan;
 import dev.starling.core.Speaker;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.step.FeatureValues;
@@ -115,6 +116,8 @@ final class EffectLog {
       case Integer number -> number;
       case FeatureValues values -> values.all().stream().mapToLong(EffectLog::hash).sum();
       case PeerMessage message -> Arrays.hashCode(PeerMessageCodec.encode(message));
+      // A speaker only passes its plan on.
+      case Plan plan -> hashOfFacts(plan);
       case Set<?> set -> set.stream().mapToLong(it -> combine(1, hash(it))).sum();
       case Map<?, ?> map -> hash(map.entrySet());
       case Map.Entry<?, ?> entry -> combine(hash(entry.getKey()), hash(entry.getValue()));

@@ -6,10 +6,14 @@ package dev.starling.settings.config;
  * with no other value, has no service probes and inherits no {@code connections}.
  *
  * @param word the value in the file
- * @param link the pseudo link that marks the service in the plan
+ * @param planWord the {@code delivery} of the service in the plan, which the status shows
  * @param whyAlone the clause that says why no other value may stand beside it
  * @param whyUnprobed the clause that says why {@code probePorts} cannot apply
  * @param drainObstacle why the service keeps no connections
  */
 public record ExternalDelivery(
-    String word, String link, String whyAlone, String whyUnprobed, DrainObstacle drainObstacle) {}
+    String word,
+    String planWord,
+    String whyAlone,
+    String whyUnprobed,
+    DrainObstacle drainObstacle) {}

@@ -208,10 +208,9 @@ public final class FilePlan {
     SortedSet<String> links = new TreeSet<>();
     service.ips().forEach(ip -> links.addAll(links(service, ip)));
     ExternalDelivery delivery = service.announce().delivery();
-    if (delivery != null) {
-      links.add(delivery.link());
-    }
-    return ServicePlan.alike(
-        service.name(), new TreeSet<>(service.ips()), links, service.nodes(), service.unique());
+    ServicePlan plan =
+        ServicePlan.alike(
+            service.name(), new TreeSet<>(service.ips()), links, service.nodes(), service.unique());
+    return delivery == null ? plan : plan.deliveredBy(delivery.planWord());
   }
 }

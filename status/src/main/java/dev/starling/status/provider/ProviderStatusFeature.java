@@ -1,9 +1,9 @@
 package dev.starling.status.provider;
 
-import dev.starling.core.ServicePlan;
 import dev.starling.core.announce.provider.PendingRoute;
 import dev.starling.core.announce.provider.PendingRoutes;
 import dev.starling.core.announce.provider.ProviderProblem;
+import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
@@ -65,7 +65,7 @@ public final class ProviderStatusFeature implements StatusFeature {
   @Override
   public @Nullable Record facts(IpQuestion question) {
     NodeStatus.Ip ip = question.elected();
-    if (ip == null || !ip.links().contains(ServicePlan.PROVIDED)) {
+    if (ip == null || !ip.links().contains(RouteCommand.DELIVERY)) {
       return null;
     }
     return new Facts(

@@ -1,7 +1,7 @@
 package dev.starling.cli.feature.provider;
 
 import dev.starling.cli.status.FeatureOutput;
-import dev.starling.core.ServicePlan;
+import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.status.node.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +12,6 @@ final class ProviderOutput implements FeatureOutput {
 
   @Override
   public @Nullable Term announcedAs(NodeStatus.Ip ip) {
-    return ip.links().contains(ServicePlan.PROVIDED) ? PROVIDER : null;
+    return ip.links().contains(RouteCommand.DELIVERY) ? PROVIDER : null;
   }
 }

@@ -1,6 +1,6 @@
 package dev.starling.settings.config.provider;
 
-import dev.starling.core.ServicePlan;
+import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.settings.config.DrainObstacle;
 import dev.starling.settings.config.ExternalDelivery;
 import dev.starling.settings.config.ServiceFeatureReader;
@@ -17,7 +17,7 @@ public final class ProviderSettingsFeature implements SettingsFeature {
   static final ExternalDelivery DELIVERY =
       new ExternalDelivery(
           "provider",
-          ServicePlan.PROVIDED,
+          RouteCommand.DELIVERY,
           "the provider's API alone decides where such an IP goes",
           "a probe cannot reach an IP that a provider routes",
           new DrainObstacle(

@@ -2,14 +2,17 @@ package dev.starling.settings.config.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.ServicePlan;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.announce.provider.RouteCommand;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.settings.ServiceFiles;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.FeatureRows;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +40,17 @@ class ProviderConfigTest {
     assertThat(ProviderSettings.routeCommands(config).commands().values())
         .containsExactly(
             new RouteCommand("web", List.of("/bin/route", "x"), null, Duration.ofMinutes(2)));
+  }
+
+  @Test
+  void theProviderIsNoLinkOfThePlanButTheStatusListsItAsOne() {
+    String file = ServiceFiles.text(ServiceFiles.web(FULL + ", interfaces: [eth1]"));
+    var plan = FilePlan.of(Objects.requireNonNull(read(file).config()), Peering.NONE).plan();
+    ServicePlan service = plan.services().getFirst();
+
+    assertThat(service.isDelivered()).isTrue();
+    assertThat(plan.links()).containsExactly("eth1");
+    assertThat(service.asPublished(service.linksOf("n1"))).containsExactly("eth1", "provider/api");
   }
 
   @ParameterizedTest

@@ -191,7 +191,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     }
     boolean able =
         proxy.equals(node)
-            ? service.isProvided() || !sharedLinks(absent, service).isEmpty()
+            ? service.isDelivered() || !sharedLinks(absent, service).isEmpty()
             : absent.restored
                 || absent.declarations.isRunning()
                 || grace.absent.honours(proxy, absent);
@@ -277,7 +277,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
               if (proxy.node().equals(node) || standsIn(proxy, assignment.services().apply(ip))) {
                 InGrace absent = Objects.requireNonNull(grace.absent.get(proxy.owner()));
                 ServicePlan service = Objects.requireNonNull(assignment.services().apply(ip));
-                if (service.isProvided()) {
+                if (service.isDelivered()) {
                   pinged.add(proxy.owner());
                 } else {
                   boolean answers = proxy.mayAnswer() && !grace.absent.isDisputed(absent);
@@ -303,7 +303,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     return silentProxies.contains(proxy.node())
         && service != null
         && !service.unique()
-        && !service.isProvided();
+        && !service.isDelivered();
   }
 
   private void publish(StepEffects out) {

@@ -224,7 +224,7 @@ final class StallProxies {
   }
 
   private void proxyOnLinks(SilentPeer peer, IpRanking ranking, Input now, boolean mayAnswer) {
-    if (ranking.service().isProvided()) {
+    if (ranking.service().isDelivered()) {
       return;
     }
     SortedSet<String> own = ranking.service().linksOf(node);

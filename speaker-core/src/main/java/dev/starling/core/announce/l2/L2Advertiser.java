@@ -452,7 +452,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     Map<String, Map<ServiceIp, MacAddress>> answers = new TreeMap<>();
     for (ServiceIp ip : table.reserved().keySet()) {
       ServicePlan service = table.serviceOf(ip);
-      if (service == null || service.isProvided() || !probe.isUnanswered(ip)) {
+      if (service == null || service.isDelivered() || !probe.isUnanswered(ip)) {
         continue;
       }
       Map<String, MacAddress> macs = hidden.proxyMacs(ip);
@@ -504,7 +504,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
             (ip, service) ->
                 owned.put(
                     ip,
-                    service.isProvided()
+                    service.isDelivered()
                         ? Collections.emptySortedSet()
                         : linksOf.apply(ip, service)));
     return owned;

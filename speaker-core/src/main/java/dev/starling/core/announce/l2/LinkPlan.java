@@ -129,8 +129,9 @@ public final class LinkPlan {
     IdentityHashMap<Eligibility, Names> known = new IdentityHashMap<>();
     for (ServicePlan service : plan.services()) {
       Names names = known.computeIfAbsent(service.eligibility(), each -> names(each, general));
-      // The links of a provider's IPs are opened only for the link checks and the witness.
-      Set<ServiceIp> answered = service.isProvided() ? Set.of() : service.ips();
+      // The links of IPs with an external delivery are opened only for the link checks and the
+      // witness.
+      Set<ServiceIp> answered = service.isDelivered() ? Set.of() : service.ips();
       for (String link : names.all) {
         ips.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(answered);
       }
@@ -190,7 +191,7 @@ public final class LinkPlan {
     for (String name : terms.links()) {
       if (name.equals(ServicePlan.ANY_LINK)) {
         links.addAll(general);
-      } else if (!name.equals(ServicePlan.ROUTED) && !name.equals(ServicePlan.PROVIDED)) {
+      } else if (!name.equals(ServicePlan.ROUTED)) {
         links.add(name);
       }
     }

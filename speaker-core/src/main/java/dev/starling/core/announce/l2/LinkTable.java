@@ -77,7 +77,7 @@ public final class LinkTable {
   public void plan(Plan plan) {
     named = plan.links();
     services = plan.services();
-    hasBgpService = services.stream().anyMatch(it -> it.isRouted() && !it.isProvided());
+    hasBgpService = services.stream().anyMatch(it -> it.isRouted() && !it.isDelivered());
     lost.update(all(), services);
   }
 

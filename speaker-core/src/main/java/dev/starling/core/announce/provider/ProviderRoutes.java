@@ -167,7 +167,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
     minority = inputs.quorum().missingNodesAreQuorum();
     for (ProvidedIp each : ips.values()) {
       ServicePlan service = assignment.services().apply(each.ip);
-      if (service == null || !service.isProvided()) {
+      if (service == null || !service.isDelivered()) {
         each.elected(null, nowNanos);
         each.updateAddress(false, nowNanos);
         continue;

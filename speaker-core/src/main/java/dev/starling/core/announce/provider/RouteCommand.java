@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record RouteCommand(
     String service, List<String> argv, @Nullable String user, Duration timeout) {
+  /** The {@code delivery} of such a service in a plan. The status lists it among the links. */
+  public static final String DELIVERY = "provider/api";
+
   /** The most IPs with such a command. Each has an entry in the description. */
   public static final int IPS_MAX = 64;
 }

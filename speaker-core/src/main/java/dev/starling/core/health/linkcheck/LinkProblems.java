@@ -34,10 +34,7 @@ final class LinkProblems {
       for (ServiceIp ip : service.ips()) {
         SortedSet<String> names = service.linksOf(node, ip, ipLinks);
         if (!names.isEmpty()
-            && names.stream()
-                .filter(name -> !name.equals(ServicePlan.PROVIDED))
-                .map(links::get)
-                .allMatch(link -> link != null && !link.present())) {
+            && names.stream().map(links::get).allMatch(link -> link != null && !link.present())) {
           return List.of(
               ProblemCode.INTERFACE_MISSING.of(
                   "This host has no interface %s, which the service %s names, so it cannot own that service's IPs."

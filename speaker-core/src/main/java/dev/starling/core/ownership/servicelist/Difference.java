@@ -4,7 +4,6 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.ownership.IpRanking;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
-import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,12 +58,12 @@ final class Difference implements Supplier<Problem> {
   private List<String> differences() {
     List<String> lacking = new ArrayList<>();
     SortedMap<String, Set<String>> servicesBySetting = new TreeMap<>();
-    IdentityHashMap<Eligibility, LocalServices.Digests> known = new IdentityHashMap<>();
+    IdentityHashMap<ServicePlan, LocalServices.Digests> known = new IdentityHashMap<>();
     for (IpRanking ranking : rankings.values()) {
       ServicePlan service = ranking.service();
       ServiceList.Range range = theirs.find(ranking.ip());
       if (range != null) {
-        var digests = known.computeIfAbsent(service.eligibility(), LocalServices.Digests::of);
+        var digests = known.computeIfAbsent(service, LocalServices.Digests::of);
         for (String setting : differingSettings(range, service, digests)) {
           servicesBySetting.computeIfAbsent(setting, _ -> new TreeSet<>()).add(service.name());
         }

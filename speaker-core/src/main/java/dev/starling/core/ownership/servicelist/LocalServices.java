@@ -34,13 +34,14 @@ final class LocalServices {
 
   /** The digests of the settings {@code nodes} and {@code interfaces}. */
   record Digests(int nodes, int links) {
-    static Digests of(Eligibility eligibility) {
-      return switch (eligibility) {
-        case Eligibility.Anybody(Terms terms) -> new Digests(0, digestOf(terms.links()));
+    static Digests of(ServicePlan service) {
+      return switch (service.eligibility()) {
+        case Eligibility.Anybody(Terms terms) ->
+            new Digests(0, digestOf(service.asPublished(terms.links())));
         case Eligibility.Listed(SortedMap<String, Terms> nodes) -> {
           SortedSet<String> links = new TreeSet<>();
           nodes.values().forEach(terms -> links.addAll(terms.links()));
-          yield new Digests(digestOf(nodes.keySet()), digestOf(links));
+          yield new Digests(digestOf(nodes.keySet()), digestOf(service.asPublished(links)));
         }
       };
     }
@@ -52,10 +53,10 @@ final class LocalServices {
 
   LocalServices(String node, SortedSet<String> expected, SortedMap<ServiceIp, IpRanking> rankings) {
     this.expected = expected;
-    IdentityHashMap<Eligibility, Digests> known = new IdentityHashMap<>();
+    IdentityHashMap<ServicePlan, Digests> known = new IdentityHashMap<>();
     for (IpRanking ranking : rankings.values()) {
       ServicePlan service = ranking.service();
-      Digests digests = known.computeIfAbsent(service.eligibility(), Digests::of);
+      Digests digests = known.computeIfAbsent(service, Digests::of);
       ServiceIp first = ranking.ip();
       if (!entries.isEmpty()
           && continues(entries.getLast().range, ranking.ip(), service, digests)) {

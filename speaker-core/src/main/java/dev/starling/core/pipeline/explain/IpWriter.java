@@ -53,7 +53,7 @@ record IpWriter(
         owner == null ? silence(ranking, nodes) : null,
         nodes.candidates().stream().filter(name -> !excluded.containsKey(name)).toList(),
         excluded,
-        ranking.service().linksOf(node, ip, ipLinks),
+        ranking.service().asPublished(ranking.service().linksOf(node, ip, ipLinks)),
         outcome.sinceMillis(ip, nowNanos));
   }
 
