@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * thousands. After a list, or if more than 2,000 changes are waiting, it gets all objects instead.
  *
  * <p>The watch also knows when it cannot be trusted. Suppose that a Service does not fit into the
- * cache. Its IP would look unused, and the allocator would decide on a false picture. So {@link
+ * cache. Its IP would look unused, and the allocator could give it to a second Service. So {@link
  * #problem} reports a watch that fails, has not listed yet, or has left an object out, and the
  * allocator is suspended until a complete list. {@code KindWatchTest} shows both.
  */

@@ -29,7 +29,7 @@ public final class ApiRefusedException extends IOException {
     return status;
   }
 
-  /** Whether retries will fail until an operator acts, as with a missing permission. */
+  /** Whether the same request would be refused again, as with a missing permission. */
   public boolean isFinal() {
     int code = status.code();
     return code >= CLIENT_ERRORS && code < SERVER_ERRORS && code != TIMEOUT && code != THROTTLED;

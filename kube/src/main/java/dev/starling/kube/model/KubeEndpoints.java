@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
  * replacing a Pod by another on the same node changes nothing here. {@link Endpoints} indexes them
  * for the planners.
  *
+ * <p>Under {@code externalTrafficPolicy: Local}, only a node with such a Pod may announce the IP.
+ * Without this record, the IP would stay on n1 after its last Pod has gone, and n1 would drop the
+ * clients' packets.
+ *
  * @param service the Service, by the slice's namespace and its label {@code
  *     kubernetes.io/service-name}
  */

@@ -12,21 +12,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/*
- * Why the result of endNanos is safe. A member answers for a unique IP only while it has both its
- * quorum lease and the lease from its observers, so it stops when the first of them ends.
- *
- * The quorum lease has ended QuorumDemand.TIMEOUTS after a quorum confirmed the view without the
- * member (detect.QuorumLease). That covers a partition that keeps the member with its observers.
- *
- * The observers' lease has ended one timeout after a quorum of the member's observers last heard
- * it, if they never renew it (detect.Lease). An observer that has installed the view without the
- * member never does. The member may be in any view of this speaker's chain since the last one that
- * it confirmed, so the condition must be true for its observers in each of those views. A new
- * observer grants a lease in advance for less than a timeout, hence one more timeout for each such
- * view. In a view outside the chain the member's lease is not extended.
- */
-
 /**
  * A member that has left the view, and may still answer for a unique IP. It tells {@link
  * UniqueGuard} when that has certainly ended.

@@ -18,17 +18,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/*
- * Why the chain is safe. A member installs views in the order of their sequence numbers, and at
- * most one with each number. So at most one view with a number is confirmed by a quorum. A view
- * continues the chain if it has the next number and a quorum has confirmed it. A merge skips
- * numbers; it continues the chain if the confirming quorum comes from this speaker's subgroup,
- * because that quorum took part in no view between.
- *
- * While the chain is unbroken, this speaker has been in every view that had a quorum, and knows
- * every member that has left. A member that left can never continue its own chain.
- */
-
 /**
  * The latest views of this speaker, and how far a quorum has confirmed them without a gap. That run
  * of views is the <i>chain</i>. A member confirms a view by sending a description in it.

@@ -12,6 +12,9 @@ import java.util.function.Predicate;
  * show as served an IP for which n1 sends nothing.
  */
 public interface Advertiser extends ElectionPart {
-  /** Returns an immutable test for the IPs that this part advertises while there is a lease. */
+  /**
+   * Returns an immutable test for the IPs that this part advertises, unless the speaker has lost
+   * its lease, its right to answer.
+   */
   Predicate<ServiceIp> advertised();
 }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * (SpeakerCostTest). Otherwise it runs a {@link Ballot}, stores the result in the {@link
  * OwnerTable}, and notes each claim and release with its cause.
  *
- * <p>It also records what the segment shows. Suppose that n1 wakes from a long stall, and still
+ * <p>It also follows the peers' announcements. Suppose that n1 wakes from a long stall, and still
  * takes itself for the owner. n2's announcement is its first news that the IP has moved. n1
  * remembers the IP as <i>taken over</i>, and gives up its right to resume it. Its application is
  * then demoted at once, instead of running beside that of n2; see {@code
@@ -181,7 +181,8 @@ public final class OwnershipReconciler implements ElectionPart {
         && peer.equals(table.owners().get(claim.ip()))
         && isInherited(claim.ip())
         && takenOver.add(claim.ip())) {
-      // No election follows, and the previous speaker has left the application promoted.
+      // This speaker has restarted, and a peer has taken the IP meanwhile. The application here may
+      // still be promoted. No election follows, so a timer tells the commands.
       takenOverDueNanos = Instants.earlier(takenOverDueNanos, nowNanos + BURST_NANOS);
     }
     return !repeated;
@@ -219,8 +220,8 @@ public final class OwnershipReconciler implements ElectionPart {
   /** Sets the nodes that yield because their plan is out of date, and the IPs that they refuse. */
   public void setStaleNodes(Set<String> stale, SortedMap<ServiceIp, SortedSet<String>> refusals) {
     boolean changed = !stale.equals(table.stale());
-    // If this node is the stale one, do not treat the change as a planned move. It would answer
-    // until its successor's claim, which may have happened long ago.
+    // If this node is the stale one, do not treat the change as a planned move. It would then
+    // answer until it hears its successor's claim, which it may have missed long ago.
     refuse(refusals, /* edited= */ changed && !stale.contains(node));
     if (changed) {
       table.setStale(stale);
@@ -347,8 +348,8 @@ public final class OwnershipReconciler implements ElectionPart {
       String proxy = proxies.proxyFor(each.ranking(), each.owner(), each.winner(), inputs.facts());
       if (proxy != null) {
         boolean unique = each.ranking().service().unique();
-        // Unlike an owner, a lone proxy needs no witness: the restarting node's host answers its
-        // probes, so it is not cut off.
+        // A lone owner must prove by its witness that it is not cut off. A lone proxy has that
+        // proof already, because the restarting node's host answers its probes.
         boolean mayAnswer = unique ? ballot.allowsProxy(current, each) : !inputs.quorum().yields();
         proxied.put(each.ranking().ip(), new Assignment.Proxy(each.owner(), proxy, mayAnswer));
         // If the IP has no winner, any node may be its proxy, so count it for this node too.
@@ -372,7 +373,11 @@ public final class OwnershipReconciler implements ElectionPart {
     }
   }
 
-  /** A speaker that settles may not have opened its links yet, so it can only regain them. */
+  /**
+   * Notes the IPs for which this node has no usable link. A starting speaker may not have opened
+   * its links yet, which is no fault. So until it has settled, the set is updated only if it had
+   * IPs before.
+   */
   private void followOwnLinks(@Nullable NodeFacts self) {
     if (self != null && (self.settled() || !unreachable.isEmpty())) {
       Set<ServiceIp> next = table.unreachableFrom(self);

@@ -9,8 +9,11 @@ import java.util.Map;
 
 /**
  * Converts the node selectors of the settings, such as those of a peer or a pool, into Kubernetes
- * label selectors. The planner then matches nodes by one rule for both sources, and a pool of the
- * settings can be stored as a BGPAdvertisement. No terms select every node.
+ * label selectors. An empty list selects every node.
+ *
+ * <p>Suppose that the settings limit a router to the nodes of one rack. The planner matches nodes
+ * only by label selectors, as in a BGPPeer. Without this conversion every node would open a session
+ * with that router.
  */
 final class NodeSelectors {
   private NodeSelectors() {}

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Reads the declaration of a speaker of release 0.4 as a report of this release, during a rolling
  * upgrade.
  *
- * <p>Release 0.4 knows no <i>terms</i>, the numbers of promotions, and only lists the IPs for which
- * it may be the primary. Suppose that n1 still runs it and is the primary, and n2 is upgraded.
- * Without this translation n2 would see no primary, and could be promoted beside n1. And if n1's
- * promotion had no term, n2 could not tell later whose data is newer. See {@code PrimaryUpgradeIT}.
+ * <p>Release 0.4 knows no <i>terms</i>, the serial numbers of promotions, and only lists the IPs
+ * for which it may be the primary. Suppose that n1 still runs it and has the primary of a database,
+ * and n2 is upgraded. Without this translation n2 would see no primary, and could be promoted
+ * beside n1, so that both accept writes. And if n1's promotion had no term, n2 could not tell later
+ * whose data is newer. See {@code PrimaryUpgradeIT}.
  *
  * @param held null if it has no service with a takeover delay
  * @param draining whether it was draining when it was last heard

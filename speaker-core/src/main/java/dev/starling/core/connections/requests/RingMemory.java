@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * What a speaker leaves to the next one on its host, for when no peer lives through the restart.
  * {@code MemoryRequests} writes it, and the daemon stores it in a file.
  *
- * <p>Suppose that n1 drains an IP of n2, and both speakers restart at once. Only this record then
- * tells n2's new speaker to pass packets on to n1, and not to reset them. The times are of the
- * host's monotonic clock, so they mean nothing after a reboot. See {@code
- * RingSimTest.speakersMayStopCrashAndRestartInAnyOrder}.
+ * <p>Suppose that an IP has moved from n1 to n2, and n1 still has open connections. The nodes then
+ * form a <i>ring</i>, along which each passes on the packets of connections that it does not know.
+ * Now both speakers restart at once. Only this record then tells n2's new speaker to pass packets
+ * on to n1, and not to reset them. The times are of the host's monotonic clock, so they mean
+ * nothing after a reboot. See {@code RingSimTest.speakersMayStopCrashAndRestartInAnyOrder}.
  *
  * @param holders this node, and the peers that have or may get connections
  * @param drainsSinceNanos when each drain of this node began

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  * <p>Suppose that the service link of n1 flaps, while its speaker stays in the view by another
  * link. No peer sees n1 leave, so n1 must count the failure itself, or it would take its IPs back
  * after every flap. It counts only once the peers have acknowledged the loss, and one of them owns
- * an IP that n1 had. Otherwise a restart of the switch would delay the failback of all nodes.
- * DampingSimTest shows both.
+ * an IP that n1 had. Each counted failure delays this node's failback, and a restart of the switch
+ * must not do that to all nodes. DampingSimTest shows both.
  */
 final class LinkFailures {
   /** How the links have changed since the last description. */

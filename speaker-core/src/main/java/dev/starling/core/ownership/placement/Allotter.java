@@ -3,8 +3,11 @@ package dev.starling.core.ownership.placement;
 import dev.starling.core.step.Part;
 
 /**
- * The way by which an optional feature ranks the nodes: a part that chooses this node's {@link
- * Allotment}, and passes it to {@link Placement#declare}. Health, {@code prefer} and {@code
+ * The way by which an optional feature ranks the nodes. Without one, a hash of node and IP chooses
+ * among equal nodes, and may give n1 five IPs and n2 one.
+ *
+ * <p>An allotter chooses the IPs that its own node should have, its {@link Allotment}, and passes
+ * them to {@link Placement#declare}, which tells the peers. Health, {@code prefer} and {@code
  * failback} come before an allotment, and the hash after it.
  *
  * <p>The feature only decides what its own node declares. All nodes then rank by the same

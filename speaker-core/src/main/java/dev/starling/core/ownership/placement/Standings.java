@@ -19,8 +19,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standings of all nodes, and the order that follows from them. Immutable. The election ranks
- * the nodes for each IP from this snapshot, and the status explains that order from it.
+ * The standings of all nodes, and the order that follows from them. A <i>standing</i> is what a
+ * node declares about its own rank: its health, its place in {@code prefer}, and whether its
+ * failback time has passed. Immutable. The election ranks the nodes for each IP from this snapshot,
+ * and the status explains that order from it.
  *
  * <p>A peer may still elect by an earlier standing of this node. Suppose that n1 recovers and now
  * outranks the owner n2, which has not heard that yet. If n1 went by its latest standing, both
@@ -71,7 +73,7 @@ public final class Standings {
     neutral = shared.isEmpty() && all.stream().allMatch(Standing.NEUTRAL::equals);
   }
 
-  /** Whether every order is that without placement settings. */
+  /** Whether no node declares anything, so that scores and the hash alone give each order. */
   public boolean isNeutral() {
     return neutral;
   }
@@ -82,7 +84,10 @@ public final class Standings {
         .order(new Demand(ip, service.eligibility(), companions(ip)), service, plain, null);
   }
 
-  /** Returns what sorts {@code nodes} for many IPs that were last sorted by {@code before}. */
+  /**
+   * Returns a sorter of {@code nodes}, which looks again only at those whose standing has changed
+   * since {@code before}.
+   */
   public NodeSorter sorter(Collection<String> nodes, Standings before) {
     Collection<String> changed =
         hasRulesOf(before)
@@ -220,8 +225,8 @@ public final class Standings {
   }
 
   /**
-   * Whether a node would serve the IP's clients. A cordon, a hint or a minor check does not hinder
-   * that.
+   * Whether a node would serve the IP's clients. A cordon, the condition NetworkUnavailable or a
+   * failing check with a weight only lowers its rank.
    */
   public boolean canServe(String node, ServiceIp ip) {
     return switch (unfitness(node, ip)) {

@@ -7,19 +7,6 @@ import dev.starling.core.absence.primary.protocol.State.Watch;
 import java.util.List;
 import java.util.function.Predicate;
 
-/*
- * The rules Proof, Tie and Stay, which together give one writer.
- *
- * Suppose that n1 is the primary. A successor needs the votes of a quorum, and each voter wants its
- * own proof that n1 has stopped. The only proof that n1 does not give or suffer itself is silence:
- * the voter has not heard n1's host for the whole delay.
- *
- * n1 therefore counts the hosts that may not hear it. While those cannot form a quorum it is
- * backed, and stays. Otherwise it demotes itself after 0.7 of the delay, before any has its proof.
- *
- * Exactly half of the hosts are a quorum only with a witness that has answered without a break.
- * While n1 has such a witness, the other half either hears n1 through it or has lost it.
- */
 /**
  * Judges the other hosts: whether one may be the primary, and whether one may become it. These are
  * the rules Proof, Tie and Stay, which together keep a partition or a hung speaker from giving a

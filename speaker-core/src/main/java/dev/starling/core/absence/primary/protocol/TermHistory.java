@@ -4,16 +4,6 @@ import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import java.util.ArrayList;
 import java.util.List;
 
-/*
- * The rule Memory, which gives "no way back".
- *
- * Suppose that n2 was promoted in term 2 while n1 was off. At least half of the hosts have stored
- * that term, so each later majority has one of them. That voter refuses n1, whose copy is of term
- * 1, until n1 has been a standby of n2.
- *
- * A voter may only know that it has promised term 2 to n2, and not whether n2 has used it. It then
- * assumes that n2 has, unless n2 itself shows the opposite.
- */
 /**
  * Judges the <i>terms</i>, the numbered promotions, that this host and its peers know. This is the
  * rule Memory: a host that has missed a promotion is not promoted, because the writes of the later

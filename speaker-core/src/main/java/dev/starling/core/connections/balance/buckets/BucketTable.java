@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * How one node's kernel divides the new flows of balanced IPs that arrive on a link. It hashes each
  * flow to one of the <i>buckets</i>, and passes it to that bucket's server. The core computes the
  * table, and the daemon writes it to nftables, after {@link BucketHashing} has given each bucket a
- * server. Many IPs may share one table, which keeps the kernel's memory small.
+ * server. Without a table, the owner would serve every flow itself while the other nodes stay idle.
+ * Many IPs may share one table, which keeps the kernel's memory small.
  *
  * @param byClient whether the hash leaves out the client's port
  * @param buckets at most {@link #BUCKETS_MAX}
@@ -38,7 +39,11 @@ public record BucketTable(
   public record Target(ServiceIp ip, Balance.@Nullable Port port) {}
 
   /**
-   * The ring in which a packet finds the node that has its UDP flow or its client.
+   * How a packet finds the node that already has its UDP flow or its client.
+   *
+   * <p>Suppose that n3 joins, and gets a bucket of n1. The flows in that bucket would arrive at n3,
+   * and lose their sessions. So for a while their packets pass from node to node, in a ring, until
+   * one knows them.
    *
    * @param hops the number of nodes in the ring
    * @param open whether the shares have changed within the {@link #idleTime}
