@@ -127,22 +127,6 @@ public sealed interface Event {
           features);
     }
 
-    /** Returns a copy with other values of the optional features. */
-    public PlanChanged withFeatures(FeatureValues features) {
-      return new PlanChanged(
-          plan,
-          linkPolicy,
-          asked,
-          fromFile,
-          placement,
-          addresses,
-          bgp,
-          connections,
-          orders,
-          probes,
-          features);
-    }
-
     /** Whether the IP has a connection drain. */
     public boolean drains(ServiceIp ip) {
       ConnectionRule rule = connections.get(ip);
