@@ -18,8 +18,7 @@ import java.util.Set;
  * connections that it does not know to the next one. A node needs that rule for longer than it is a
  * holder itself. Suppose that n1 and n2 drain an IP of n3, and n1's last connection closes. Until
  * n3 has n1's next report, n3 still sends n2's packets by way of n1. If n1 removed its rule at
- * once, it would lose those packets or reset their connections. So n1 keeps the rule for a moment
- * ({@code link-of-the-ring-returns.txt}).
+ * once, it would lose those packets or reset their connections. So n1 keeps the rule for a moment.
  *
  * <p>It keeps the rule for much longer if a holder's speaker is gone, because that host's rule
  * cannot change, and may lead here ({@code

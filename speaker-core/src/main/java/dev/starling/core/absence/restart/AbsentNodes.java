@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * next speaker has settled or drains, when n1's host stops answering or serving, and when the time
  * is up. It also ends in a merge with nodes that do not know of it, because those may have claimed
  * the IPs; {@link MissedRestarts} then takes over. {@code RestartSimTest} has a case for most of
- * these, and the script {@code merge-ends-a-grace} shows the last.
+ * these.
  */
 final class AbsentNodes {
 

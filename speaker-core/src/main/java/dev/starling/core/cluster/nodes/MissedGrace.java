@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * so the members cannot agree on one, and no node answers in n1's name. This object remembers n1's
  * IPs and how long its grace would have lasted, so that they can stay free for n1's next speaker
  * once there is a sign of a restart. Without it a standby would take the IPs from a healthy n1, as
- * in the script {@code standby-returns-in-a-restart}.
+ * in the script {@code merge-ends-a-grace}.
  */
 public final class MissedGrace implements Restart {
   /** How far this speaker has followed a peer's report of a restart, since the last merge. */

@@ -296,8 +296,7 @@ public final class PeerHolders {
    * Whether a node that has just merged stays a mere tail for now. Say that n3 was cut off from n1
    * and n2. Its rules do not know their ring, and would end a search early, so they put it into the
    * ring only after it has had time to learn. n3 itself must use them at once, since it has no ring
-   * without them. So only the larger side waits. A starting speaker belongs to neither side ({@code
-   * restart-while-a-holder-merges.txt}).
+   * without them. So only the larger side waits. A starting speaker belongs to neither side.
    */
   boolean isRejoining(String node) {
     for (AbsentHolder each : absent) {

@@ -21,7 +21,7 @@ import java.util.SortedMap;
  *
  * <p>Ending a drain breaks its connections, so an IP without an owner counts as unreachable only if
  * nothing else explains that. A peer that has merely stopped or restarts is no other side of a
- * partition ({@code drain-beside-a-stopped-peer.txt}, {@code drain-beside-a-long-restart.txt}).
+ * partition ({@code drain-beside-a-stopped-peer.txt}).
  */
 public record Reachability(
     String node,

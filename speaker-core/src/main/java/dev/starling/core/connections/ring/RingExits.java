@@ -16,8 +16,7 @@ import java.util.List;
  * at once, while n3 has not handled the new view. A packet for n1 then skips n1, and its search may
  * end at n3, whose rule has no tail yet. n3 resets the connection. So n1 stays in the ring until
  * every member has handled the view, and a little longer. See {@code
- * RingSimTest.aCrashResetsNothingWhileTheViewsDiffer} and {@code
- * crashed-holder-in-a-switch-pause.txt}.
+ * RingSimTest.aCrashResetsNothingWhileTheViewsDiffer} and {@code stop-meets-a-stall-when-slow.txt}.
  *
  * <p>The wait has a limit, because n1's rule expires, and a ring with a host that passes nothing on
  * loses the packets of the other holders.
