@@ -3,7 +3,6 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
-import dev.starling.core.Neighbors;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.ownership.placement.PlacementRules;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.core.Effect;
-import dev.starling.core.Neighbors;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
@@ -18,6 +17,7 @@ import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.model.Timers;
 import dev.starling.frr.state.FrrState;
+import dev.starling.sim.Neighbors;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -3,9 +3,9 @@ package dev.starling.core.step.bgpplan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.starling.core.Neighbors;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
+import dev.starling.sim.Neighbors;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;

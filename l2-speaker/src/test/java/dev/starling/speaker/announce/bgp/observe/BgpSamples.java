@@ -1,6 +1,5 @@
 package dev.starling.speaker.announce.bgp.observe;
 
-import dev.starling.core.Neighbors;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -22,6 +21,7 @@ import dev.starling.frr.model.Routing;
 import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.model.Timers;
 import dev.starling.frr.state.FrrState;
+import dev.starling.sim.Neighbors;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import java.time.Duration;
 import java.util.ArrayList;

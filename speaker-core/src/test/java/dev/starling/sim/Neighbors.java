@@ -1,4 +1,4 @@
-package dev.starling.core;
+package dev.starling.sim;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
