@@ -78,7 +78,7 @@ class VtyRepliesTest {
   }
 
   private static String seed(String name) throws IOException {
-    String path = "RepliesFuzzTestInputs/readsOrRefusesAnyReply/" + name + ".json";
+    String path = "VtyRepliesFuzzTestInputs/readsOrRefusesAnyReply/" + name + ".json";
     try (InputStream input =
         Objects.requireNonNull(VtyRepliesTest.class.getResourceAsStream(path))) {
       return new String(input.readAllBytes(), UTF_8);

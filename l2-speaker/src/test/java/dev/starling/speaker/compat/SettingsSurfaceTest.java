@@ -18,6 +18,7 @@ class SettingsSurfaceTest {
     List<String> lines = new ArrayList<>();
     for (Setting setting : Settings.ALL) {
       lines.add(setting.key() + " is " + setting.kind());
+      setting.words().forEach(word -> lines.add(setting.key() + " accepts " + word));
       if (setting.defaultText() != null) {
         lines.add((setting.key() + " defaults to " + setting.defaultText()).strip());
       }
