@@ -2,17 +2,21 @@ package dev.starling.speaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.settings.config.SettingsFeatures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Keeps each optional feature in its own packages, so that a reader of the shared code can ignore
@@ -46,19 +50,65 @@ class OptionalFeaturesTest {
           // It turns virtual_routes into routes, and refuses two that the kernel takes for one.
           "serviceroute", List.of("dev.starling.migrate.keepalived.RoutesWriter"));
 
+  /** The interfaces by which a feature enters a layer, and the list that must then name it. */
+  private static final Map<String, String> LIST_OF_INTERFACE =
+      Map.of(
+          "SettingsFeature", "SettingsFeatures",
+          "PlanFeature", "PlanFeatures",
+          "SpeakerFeature", "SpeakerFeatures",
+          "StatusFeature", "StatusFeatures",
+          "CommandFeature", "CommandFeatures",
+          "ProblemKind", "ProblemCatalog",
+          "\\w*Part|Allotter|ClaimRuleSource|Advertiser|TrafficKeeper|AddressCompanion|FlowDivider",
+              "Parts");
+
+  /** Every feature has a setting, so a new one is checked without an edit here. */
+  static List<String> features() {
+    return SettingsFeatures.ALL.stream()
+        .map(feature -> feature.getClass().getPackageName().replaceAll(".*\\.", ""))
+        .toList();
+  }
+
+  /** A class that its list lacks compiles, and its feature then does nothing in that layer. */
+  @Test
+  void everyImplementationIsInItsList() throws IOException {
+    Map<String, String> sources = new TreeMap<>();
+    for (Path file : TidyTest.shippedSources()) {
+      sources.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
+    }
+    LIST_OF_INTERFACE.forEach(
+        (interfaces, list) -> {
+          Pattern declares =
+              Pattern.compile(
+                  "(?m)^(?=\\w)[\\w ]*(class|enum) \\w+\\s+implements [^{]*\\b("
+                      + interfaces
+                      + ")\\b");
+          List<String> classes =
+              sources.keySet().stream()
+                  .filter(name -> declares.matcher(sources.get(name)).find())
+                  .toList();
+          String text = Objects.requireNonNull(sources.get(list));
+
+          assertThat(classes).isNotEmpty();
+          assertThat(classes)
+              .filteredOn(
+                  name -> !text.contains("new " + name + "(") && !text.contains(name + ".values()"))
+              .as("classes to add to %s", list)
+              .isEmpty();
+        });
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"spread", "balance", "provider", "serviceroute", "gateway", "marks"})
+  @MethodSource("features")
   void onlyTheListsOfTheLayersNameAFeature(String feature) throws IOException {
     Pattern inFeature = Pattern.compile("dev\\.starling\\.(\\w+\\.)+" + feature + "\\.");
     SortedSet<String> users = new TreeSet<>();
-    for (Path file : TidyTest.sources()) {
+    for (Path file : TidyTest.shippedSources()) {
       String path = file.toString();
-      if (path.contains("/src/main/java/") && !path.contains("/chaos-tests/")) {
-        String name = path.replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.');
-        if (!inFeature.matcher(name).lookingAt()
-            && inFeature.matcher(Files.readString(file)).find()) {
-          users.add(name);
-        }
+      String name = path.replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.');
+      if (!inFeature.matcher(name).lookingAt()
+          && inFeature.matcher(Files.readString(file)).find()) {
+        users.add(name);
       }
     }
 

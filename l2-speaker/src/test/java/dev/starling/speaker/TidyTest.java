@@ -16,9 +16,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -118,19 +120,23 @@ class TidyTest {
                 Collectors.groupingBy(
                     file -> file.toString().replaceAll(".*/src/main/java/|/[^/]*$", "")));
 
-    assertThat(packages)
-        .allSatisfy(
-            (name, files) ->
-                assertThat(files).as(name).anyMatch(file -> file.endsWith("package-info.java")));
+    packages
+        .values()
+        .removeIf(files -> files.stream().anyMatch(it -> it.endsWith("package-info.java")));
+    assertThat(packages.keySet()).as("packages that need a package-info.java").isEmpty();
   }
 
   /** A reader who looks a class up by its name must find only one. */
   @Test
   void noTwoClassesOfTheProductShareAName() throws IOException {
-    assertThat(shippedSources())
-        .map(file -> file.getFileName().toString())
-        .filteredOn(name -> !name.equals("package-info.java"))
-        .doesNotHaveDuplicates();
+    Set<String> seen = new HashSet<>();
+    List<String> repeated =
+        shippedSources().stream()
+            .map(file -> file.getFileName().toString())
+            .filter(name -> !name.equals("package-info.java") && !seen.add(name))
+            .toList();
+
+    assertThat(repeated).as("names that two classes have; rename one").isEmpty();
   }
 
   /** What is imported or quoted is as long as it is: the formatter breaks neither. */
@@ -176,7 +182,7 @@ class TidyTest {
   }
 
   /** The lab is not shipped. */
-  private static List<Path> shippedSources() throws IOException {
+  static List<Path> shippedSources() throws IOException {
     return sources().stream()
         .filter(file -> file.toString().matches("(?!.*/chaos-tests/).*/src/main/.*"))
         .toList();

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * an owner while any rule objects. The objection is the reason that the status and {@code starling
  * why} print. {@link ClaimRules} lists all rules.
  *
+ * <p>A rule acts only on this node. The peers still take the winner for the owner, and none of them
+ * steps in, so a rule must end soon, and usually objects only to a {@link Proposal#isLocalGain}. To
+ * give an IP to another node, change this node's standing instead ({@code placement.Placement}).
+ *
  * <p>A rule changes no state. The election runs again when a rule differs from the last one, so
  * most rules are records. A rule that reads mutable state needs a revision counter instead, or the
  * IP would wait for ever.

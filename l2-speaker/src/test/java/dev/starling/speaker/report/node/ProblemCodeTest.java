@@ -55,7 +55,9 @@ class ProblemCodeTest {
     for (var table : tables.entrySet()) {
       PageTable.check("status", table.getKey(), table.getValue());
     }
-    assertThat(missing).allMatch(it -> it.name().startsWith("UNKNOWN"));
+    assertThat(missing)
+        .as("codes that stand below no line // Table: NAME")
+        .allMatch(it -> it.name().startsWith("UNKNOWN"));
   }
 
   @Test

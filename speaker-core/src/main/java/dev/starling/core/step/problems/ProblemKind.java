@@ -9,7 +9,8 @@ import java.util.Locale;
  * {@code ProblemCatalog} lists.
  *
  * <p>A constant's name in lower case is the released code. The comments of the constants generate
- * the tables of docs/reference/status.md; a constant without one shares the row above it.
+ * the tables of docs/reference/status.md; a constant without one shares the row above it. A line
+ * {@code // Table: NAME} before the constants chooses the table, by its marker on that page.
  */
 public interface ProblemKind {
   /** The doctor's check that shows the problem. */
