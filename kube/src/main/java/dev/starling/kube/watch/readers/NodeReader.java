@@ -58,7 +58,10 @@ public final class NodeReader implements ObjectReader<KubeNode> {
     Node node = binder.read(json);
     Metadata metadata = node.metadata;
     SortedSet<String> taints = new TreeSet<>();
-    node.spec.taints.stream().map(Taint::key).filter(Objects::nonNull).forEach(taints::add);
+    node.spec.taints.stream()
+        .map(Taint::key)
+        .filter(Objects::nonNull)
+        .forEach(key -> taints.add(key));
     SortedMap<String, String> conditions = new TreeMap<>();
     node.status.conditions.stream()
         .filter(it -> CONDITIONS.contains(it.type))
