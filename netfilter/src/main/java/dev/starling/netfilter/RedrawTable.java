@@ -224,7 +224,7 @@ public final class RedrawTable implements AutoCloseable {
     direct.apply(OUTPUT).ttlAtMost(HalfOpenProbe.TTL - 1).rejectWithReset();
   }
 
-  /** Writes all chains anew, for the set of avoided Pods with the name {@code pods}. */
+  /** Rewrites all chains, for the set of avoided Pods with the name {@code pods}. */
   private record Chains(Batch batch, Family family, String pods) {
     void addAll() {
       addRedraw();

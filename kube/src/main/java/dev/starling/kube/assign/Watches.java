@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Incomplete knowledge.</b> n2 has just become the leader, and has listed the Services but
  * not the pools. Each Service's IP would seem to be in no pool. So the allocator is suspended while
- * any watch is incomplete or failing, and gets all Services anew when it resumes.
+ * any watch is incomplete or failing, and gets all Services again when it resumes.
  *
  * <p><b>MetalLB's controller.</b> The allocator is also suspended while that runs. Afterwards the
  * Services are listed afresh, because a lagging watch could lack the controller's last assignment,

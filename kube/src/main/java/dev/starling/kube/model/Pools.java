@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The address pools with their parsed ranges, sorted by name. The {@link Resolver} announces a
- * Service only if one pool has all its IPs. Otherwise whoever may write a Service's status could
- * make the nodes answer for any address, such as the router's.
+ * Service only if one pool has all its IPs. Otherwise any account that may write a Service's status
+ * could make the nodes answer for any address, such as the router's.
  *
  * <p>A bad range costs only that range. Where two pools overlap, the first by name wins, so that
  * all speakers choose the same advertisements. Both are reported; {@code ObjectFaultsTest} shows

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 
 /**
  * Makes the cluster keys that speakers write into the Secret, at the first start and at each
- * rotation. The key authenticates the speakers' messages, so it comes from {@link SecureRandom}:
- * whoever guessed it could forge them. It has the form that {@code starling keygen} prints, 32
+ * rotation. The key authenticates the speakers' messages, so it comes from {@link SecureRandom}: an
+ * attacker who guessed it could forge them. It has the form that {@code starling keygen} prints, 32
  * random bytes as base64url.
  */
 public final class RandomKey implements Supplier<String> {

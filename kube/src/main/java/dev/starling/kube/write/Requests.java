@@ -21,7 +21,7 @@ import java.util.Set;
  * <p>A reply can be lost, and another speaker may write in between, so each request is safe to
  * repeat or to arrive late. A status object is written by server-side apply, which creates or
  * updates it. A deletion names the object's UID: if the leader n1 deletes n3's object just after n3
- * has created it anew, the new one stays. An Event keeps its name in each attempt. A key names the
+ * has created it again, the new one stays. An Event keeps its name in each attempt. A key names the
  * Secret's resource version, so that two speakers cannot overwrite each other's keys.
  *
  * <p>The labels and fields are MetalLB's, so that tools which read its objects go on working.

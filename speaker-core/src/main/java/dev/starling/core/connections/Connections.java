@@ -301,7 +301,7 @@ public final class Connections implements RoutinePart, FieldSource {
   /**
    * Whether an election only adds IPs that need no new rule. Say that n1 dies, and n2 wins 1,000
    * IPs whose flows it shares already. n2 is in all their rings, so it announces first; computing
-   * the rules anew would only lengthen the failover.
+   * the rules again would only lengthen the failover.
    */
   private boolean gainsOnlyServed(Assignment next) {
     Set<ServiceIp> before = elected.assignment().owned().keySet();

@@ -64,7 +64,9 @@ public interface FlowDivider {
     return Instants.NEVER;
   }
 
-  /** Returns the IPs of which this node takes new flows, or is about to, whoever owns them. */
+  /**
+   * Returns the IPs of which this node takes new flows, or is about to, whichever node owns them.
+   */
   default Set<ServiceIp> served() {
     return Set.of();
   }

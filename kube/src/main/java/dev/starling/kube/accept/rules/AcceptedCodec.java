@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * pool and that pool's advertisements as a text of the same form. A last list, which release 0.4
  * skips, has an entry for each IP that has yielded.
  *
- * <p>The text omits a BGPPeer's password, because whoever may read Leases would see it. A starting
- * speaker takes the password from the edited object.
+ * <p>The text omits a BGPPeer's password, because any account that may read Leases would see it. A
+ * starting speaker takes the password from the edited object.
  */
 public final class AcceptedCodec {
   private static final String WORD = "starling-accepted ";

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * that had them last, which still limit the nodes and interfaces.
  *
  * <p>A Service's status alone proves nothing: a pool must have had the IPs while the Service did.
- * Otherwise whoever can write a status could have any address announced, such as the router's.
+ * Otherwise any account that may write a status could have any address announced, such as the
+ * router's.
  *
  * <p>A pool may also be deleted because its range has moved to another cluster. So an IP that no
  * pool has yields to another machine that announces it. It stays silent until a pool has it again,

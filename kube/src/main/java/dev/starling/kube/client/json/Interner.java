@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * new string for each occurrence, so thousands of Services with the same labels would otherwise
  * hold thousands of copies in a small heap. Not thread-safe.
  *
- * <p>Whoever may write an object chooses those values, so a table of all of them could itself fill
- * the heap. This one has {@value #SLOTS} slots with weak references, and a value that finds its
- * slot taken is simply not shared. {@link Weight} counts a shared string as free. So a repeated
- * value keeps its slot while it is referenced: otherwise a user could make any number of strings
- * free, by naming each twice. See {@code LabelsTest.toNameEachTextTwiceDoesNotMakeThemFree}.
+ * <p>An object's author chooses those values, so a table of all of them could itself fill the heap.
+ * This one has {@value #SLOTS} slots with weak references, and a value that finds its slot taken is
+ * simply not shared. {@link Weight} counts a shared string as free. So a repeated value keeps its
+ * slot while it is referenced: otherwise a user could make any number of strings free, by naming
+ * each twice. See {@code LabelsTest.toNameEachTextTwiceDoesNotMakeThemFree}.
  */
 public final class Interner<T> {
   private static final int SLOTS = 1 << 13;

@@ -14,10 +14,10 @@ import tools.jackson.core.JsonParser;
  * Reads the {@code metadata} of objects, with only the labels and annotations that the caller asks
  * for.
  *
- * <p>Whoever may write an object chooses those. One annotation may take 256 KiB, and {@code kubectl
- * apply} stores a copy of the whole object in one. If a speaker kept them all, a few hundred
- * Services could fill its heap. So this reader tests each key before it reads the value, and reads
- * at most {@value ApiObject#LABELS_MAX} labels. {@code LabelsTest} shows that limit.
+ * <p>An object's author chooses its labels and annotations. One annotation may take 256 KiB, and
+ * {@code kubectl apply} stores a copy of the whole object in one. If a speaker kept them all, a few
+ * hundred Services could fill its heap. So this reader tests each key before it reads the value,
+ * and reads at most {@value ApiObject#LABELS_MAX} labels. {@code LabelsTest} shows that limit.
  */
 public final class MetadataReader {
   private static final Notes NO_NOTES = new Notes(_ -> false, 0);

@@ -52,7 +52,7 @@ final class Arrival {
     postpone(nowNanos);
   }
 
-  /** Starts the wait's time limit anew. */
+  /** Restarts the wait's time limit. */
   void postpone(long nowNanos) {
     deadline.start(nowNanos, hasPods ? holdMillis : WATCH_MILLIS);
   }

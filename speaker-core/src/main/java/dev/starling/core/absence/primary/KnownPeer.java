@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * depends on just those: if n1 was the primary, it may still accept writes. Without this record n2
  * would forget that, and be promoted beside it. So n1 counts as missing, with its last report,
  * until it confirms its demotion, is fenced, or the operator dismisses it ({@link #contact}). Each
- * of those ends when n1 joins again, since it may then be promoted anew.
+ * of those ends when n1 joins again, since it may then be promoted again.
  *
  * <p>The class also finds the peer's entry for a service when the two settings files list different
  * IPs; see {@code PrimarySimTest.renumberingOneHostAtATimeGivesNoSecondPrimary}.

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * <p>A tickle alone harms no live connection, and the owner's kernel usually answers the ACK of a
  * dead one. A RST is final, so this class allows one only if the list was recent, and the
- * connection is neither open here, nor listed by a member, nor opened anew ({@code
+ * connection is neither open here, nor listed by a member, nor reopened ({@code
  * ReplicationSimTest.aConnectionThatIsOpenHereOrOnAMemberOrAnewIsNotReset}).
  *
  * <p>A client may limit its replies, so the tickles go out in rounds, for as long as they bring new

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  *
  * <p>A false mark takes a healthy Pod out of all its Services, and n3's speaker may only have
  * crashed, or n1 may be the one that is cut off. So n1 marks only while no {@link Guard} holds. It
- * checks them anew before it starts more writes, with its {@link Authority} of that moment. The
+ * checks them again before it starts more writes, with its {@link Authority} of that moment. The
  * other speakers track the absence too, so that the next leader can finish the work.
  *
  * <p>The driver passes each {@link MarkerInput} to {@link #accept}, and then performs what {@link

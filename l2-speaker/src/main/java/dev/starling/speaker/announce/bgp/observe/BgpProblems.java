@@ -200,7 +200,7 @@ final class BgpProblems {
     return seen != null && seen.drops - seen.before >= LOOP_RESETS;
   }
 
-  /* The count starts anew after LOOP_GAP without a reset, and when FRR's own count falls. */
+  /* The count restarts after LOOP_GAP without a reset, and when FRR's own count falls. */
   private void countResets(String address, long drops, long nowNanos) {
     Resets seen = resets.get(address);
     if (seen == null || drops < seen.drops || nowNanos - seen.changedNanos > LOOP_GAP.toNanos()) {
