@@ -65,6 +65,8 @@ final class MixedPrimaryEdges {
         later(node, 0, () -> arrived.forEach(echo -> post(node, echo)));
         echoes.forEach(this::send);
       }
+      case PrimaryRequest.Block block ->
+          later(node, 1, () -> post(node, new PrimaryReport.Blocked(block.version())));
       case PrimaryRequest.Fence(String peer) -> {
         cluster.say(node.name + " fences " + peer);
         later(node, 800, () -> post(node, new PrimaryReport.FenceEnded(peer, fence.test(peer))));

@@ -62,6 +62,7 @@ public final class PrimaryEdges {
         echoes.read(core);
         echoes.send(toSend);
       }
+      case PrimaryRequest.Block block -> core.accept(new PrimaryReport.Blocked(block.version()));
       case PrimaryRequest.Fence(String node) -> fence.start(node);
     }
   }

@@ -187,6 +187,7 @@ public final class Primaries implements ElectionPart, FieldSource {
         tokens.seed(file.secret());
       }
       case PrimaryReport.Stored(long version) -> terms.stored(version, nowNanos);
+      case PrimaryReport.Blocked _ -> {}
       case PrimaryReport.EchoHeard echo -> {
         if (!echo.reply()) {
           peers.recordNotice(echo.message()).ifPresent(peer -> demoted(peer, out));

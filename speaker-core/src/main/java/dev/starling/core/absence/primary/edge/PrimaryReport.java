@@ -43,6 +43,9 @@ public sealed interface PrimaryReport {
   record EchoHeard(ServiceIp source, boolean reply, long message, long stamp)
       implements PrimaryReport {}
 
+  /** The kernel has applied the {@link PrimaryRequest.Block} of this version, or has refused it. */
+  record Blocked(long version) implements PrimaryReport {}
+
   /** The end of a {@link PrimaryRequest.Fence}. */
   record FenceEnded(String node, boolean succeeded) implements PrimaryReport {}
 

@@ -4,6 +4,7 @@ import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,12 @@ public sealed interface PrimaryRequest {
    * then send these.
    */
   record Echoes(List<Echo> echoes) implements PrimaryRequest {}
+
+  /**
+   * Drop the packets from other hosts to these IPs, and to no others, and then post {@link
+   * PrimaryReport.Blocked}. A later request replaces one that still waits.
+   */
+  record Block(long version, Set<ServiceIp> ips) implements PrimaryRequest {}
 
   /** Run the fence command for a peer, and post {@link PrimaryReport.FenceEnded}. */
   record Fence(String node) implements PrimaryRequest {}
