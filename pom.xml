@@ -5,7 +5,7 @@
 
   <groupId>dev.starling</groupId>
   <artifactId>starling</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Starling</name>
   <description>Layer-2 failover for service IPs: all versions and all checks, no code.</description>

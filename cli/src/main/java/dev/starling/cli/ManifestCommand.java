@@ -162,7 +162,7 @@ final class ManifestCommand implements Command {
   private static String pod(ParseResult arguments, ApiServerOptions options, PodSettings settings) {
     String image = arguments.matchedOptionValue(IMAGE, StaticPod.DEFAULT_IMAGE);
     if (!StaticPod.isImage(image)) {
-      throw options.wrong(IMAGE + ": give a name such as images.example.com/starling:0.5.0");
+      throw options.wrong(IMAGE + ": give a name such as images.example.com/starling:0.6.0");
     }
     if (!settings.frr()) {
       options.refuse(List.of(FRR_IMAGE), "needs settings with BGP");
@@ -173,7 +173,7 @@ final class ManifestCommand implements Command {
             FRR_IMAGE, Objects.requireNonNullElse(StaticPod.frrImageOf(image), ""));
     if (!StaticPod.isImage(frr)) {
       throw options.wrong(
-          FRR_IMAGE + ": give a name such as images.example.com/starling-frr:0.5.0");
+          FRR_IMAGE + ": give a name such as images.example.com/starling-frr:0.6.0");
     }
     return StaticPod.text(image, frr, settings);
   }

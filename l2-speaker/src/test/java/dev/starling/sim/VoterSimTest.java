@@ -183,7 +183,7 @@ class VoterSimTest {
     cluster.configuration.file = node -> FilePlan.of(file(node.index), Peering.NONE);
     cluster.start(index);
     SimNode node = cluster.nodes.get(index);
-    node.protocol = older ? Protocol.V0_4 : Protocol.CURRENT;
+    node.protocol = older ? Protocol.OLDEST : Protocol.CURRENT;
     if (file(index).keepsConnections()) {
       cluster.connections.start(node);
     }

@@ -39,8 +39,8 @@ class ProtocolTest {
   void theProtocolOfThisBuildIsOneMulticastAddress() {
     assertThat(
             HexFormat.ofDelimiter(":").formatHex(PeerMessageCodec.encode(Cast.said(1, VIEW, GOOD))))
-        .endsWith("02:" + Cast.MEMBERS_MAC + ":53:00:38:f1:65:bf");
-    assertThat(MacAddress.parse("53:00:38:f1:65:bf").orElseThrow().isUnicast()).isFalse();
+        .endsWith("02:" + Cast.MEMBERS_MAC + ":53:00:78:f1:65:bf");
+    assertThat(MacAddress.parse("53:00:78:f1:65:bf").orElseThrow().isUnicast()).isFalse();
   }
 
   @Test
@@ -58,12 +58,12 @@ class ProtocolTest {
 
   @ParameterizedTest
   @CsvSource({
-    "53:00:18:f1:65:bf, V0_4",
     "53:00:38:f1:65:bf, V0_5",
-    "53:ff:ff:ff:ff:ff, V0_5",
-    "53:00:08:f1:65:bf, EARLIER",
+    "53:00:78:f1:65:bf, V0_6",
+    "53:ff:ff:ff:ff:ff, V0_6",
+    "53:00:18:f1:65:bf, EARLIER",
     "53:ff:ff:ff:ff:fe, EARLIER",
-    "52:00:18:f1:65:bf, EARLIER"
+    "52:00:38:f1:65:bf, EARLIER"
   })
   void aReleaseHasAllOfItsBits(String mac, Protocol expected) {
     byte[] bytes = PeerMessageCodec.encode(Cast.said(1, VIEW, GOOD));
@@ -95,19 +95,19 @@ class ProtocolTest {
     members.expect(setOf("a", "b", "c"));
     members.install(VIEW);
     var exchange = new DescriptionExchange(member("a"), members, new LocalMemberState());
-    exchange.received(member("b"), described(1, Protocol.V0_5.bits()), 0, new StepEffects());
-    assertThat(members.speaks(member("c"), Protocol.V0_4)).as("c is unknown").isFalse();
-    assertThat(members.nodesBelow(Protocol.V0_5)).isEmpty();
+    exchange.received(member("b"), described(1, Protocol.V0_6.bits()), 0, new StepEffects());
+    assertThat(members.speaks(member("c"), Protocol.V0_5)).as("c is unknown").isFalse();
+    assertThat(members.nodesBelow(Protocol.V0_6)).isEmpty();
 
-    exchange.received(member("c"), described(1, Protocol.V0_4.bits()), 0, new StepEffects());
+    exchange.received(member("c"), described(1, Protocol.V0_5.bits()), 0, new StepEffects());
     members.install(
         Cast.viewOf(2, VIEW.members(), List.of(Cast.members("a", "b"), Cast.members("c"))));
 
     assertThat(members.knows(member("c"))).isFalse();
-    assertThat(members.speaks(member("b"), Protocol.V0_5)).isTrue();
-    assertThat(members.speaks(member("c"), Protocol.V0_4)).isTrue();
-    assertThat(members.speaks(member("c"), Protocol.V0_5)).isFalse();
-    assertThat(members.nodesBelow(Protocol.V0_5)).containsExactly("c");
+    assertThat(members.speaks(member("b"), Protocol.V0_6)).isTrue();
+    assertThat(members.speaks(member("c"), Protocol.V0_5)).isTrue();
+    assertThat(members.speaks(member("c"), Protocol.V0_6)).isFalse();
+    assertThat(members.nodesBelow(Protocol.V0_6)).containsExactly("c");
   }
 
   @Test

@@ -145,7 +145,7 @@ final class PackagesIT extends PackageCase {
 
     JsonNode container =
         PackageFiles.only(objects, "DaemonSet").at("/spec/template/spec/containers/0");
-    assertThat(container.path("image").asString()).isEqualTo("images.example.com/starling:0.5.0");
+    assertThat(container.path("image").asString()).isEqualTo("images.example.com/starling:0.6.0");
     assertThat(container.path("env").findValuesAsString("name"))
         .contains("STARLING_NODE", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT")
         .contains("_JAVA_OPTIONS");

@@ -19,7 +19,7 @@ public final class MembershipReport {
           ("extension-fields link-checks service-lists placement reports restart-grace"
                   + " quorum-lease stale-plans stall-grace firewall-grace check-weights"
                   + " health-challenges even-spread balance service-probes balance-sessions"
-                  + " network-hint protocol-0.4")
+                  + " network-hint protocol-0.4 protocol-0.5")
               .split(" ", -1));
 
   private MembershipReport() {}

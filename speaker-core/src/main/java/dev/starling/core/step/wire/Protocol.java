@@ -14,15 +14,15 @@ public enum Protocol {
   /** Any release that lacks a bit of the next constant. */
   EARLIER("earlier", 0),
 
-  V0_4("0.4", 0x18f1_65bfL),
+  V0_5("0.5", 0x38f1_65bfL),
 
-  V0_5("0.5", V0_4.bits | (1L << 29));
+  V0_6("0.6", V0_5.bits | (1L << 30));
 
   /** The protocol of this build. */
-  public static final Protocol CURRENT = V0_5;
+  public static final Protocol CURRENT = V0_6;
 
   /** A speaker stands aside while a member speaks an older protocol than this one. */
-  public static final Protocol OLDEST = V0_4;
+  public static final Protocol OLDEST = V0_5;
 
   private static final List<Protocol> NEWEST_FIRST = List.of(values()).reversed();
 
@@ -46,7 +46,7 @@ public enum Protocol {
     return EARLIER;
   }
 
-  /** Returns the release's number, such as "0.4". */
+  /** Returns the release's number, such as "0.5". */
   public String release() {
     return release;
   }
