@@ -67,6 +67,11 @@ public final class Rule extends Expressions<Rule> {
   private static final byte ECHO_REQUEST = 8;
   private static final byte ECHO_REQUEST_IPV6 = (byte) 128;
   private static final byte SOLICITATION = (byte) 135;
+  private static final byte ROUTER_SOLICITATION = (byte) 133;
+  private static final byte REDIRECT = (byte) 137;
+  private static final int FIB_ADDRESS_TYPE = 3;
+  private static final int FIB_OF_DESTINATION = 2;
+  private static final int RTN_LOCAL = 2;
   private static final int META_IIFKIND = 26;
   private static final int LIMIT_INVERTED = 1;
   private static final int NAT_DESTINATION = 1;
@@ -244,6 +249,18 @@ public final class Rule extends Expressions<Rule> {
     return meta(META_L4PROTO)
         .compare(EQUAL, Family.IPV6.icmp)
         .carries(0, new byte[] {SOLICITATION});
+  }
+
+  /** Matches the five messages of IPv6's neighbour discovery. */
+  public Rule neighbourDiscovery() {
+    icmp().load(TRANSPORT_HEADER, 0, 1);
+    return compare(AT_LEAST, ROUTER_SOLICITATION).compare(AT_MOST, REDIRECT);
+  }
+
+  /** Matches if the destination is an address of this host, on whichever link. */
+  public Rule toLocalAddress() {
+    end(expression("fib").u32(1, REGISTER).u32(2, FIB_ADDRESS_TYPE).u32(3, FIB_OF_DESTINATION));
+    return compare(EQUAL, NetlinkRequestWriter.hostOrder(RTN_LOCAL));
   }
 
   public Rule arrivesOnBridge() {

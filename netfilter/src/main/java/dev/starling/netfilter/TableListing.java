@@ -4,6 +4,8 @@ import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +116,7 @@ public record TableListing(NetlinkChannel netlink, String name) {
     return scope -> {
       List<HostChange.Found> found = new ArrayList<>();
       String cluster = scope.cluster();
-      for (Family family : ConntrackSettings.isLoaded() ? Family.values() : new Family[0]) {
+      for (Family family : mayHaveTables() ? Family.values() : new Family[0]) {
         NetlinkRequestWriter all =
             new NetlinkRequestWriter()
                 .message(Batch.GET_TABLE, NetlinkRequestWriter.DUMP, family.number);
@@ -131,6 +133,14 @@ public record TableListing(NetlinkChannel netlink, String name) {
       }
       return found;
     };
+  }
+
+  /**
+   * A request would load nf_tables on a host that has never used it. Sysfs does not list it if it
+   * is built into the kernel, so conntrack, which most tables need, also counts as a sign.
+   */
+  private static boolean mayHaveTables() {
+    return ConntrackSettings.isLoaded() || Files.exists(Path.of("/sys/module/nf_tables"));
   }
 
   private NetlinkRequestWriter dump(int type, Family family) {

@@ -3,6 +3,7 @@ package dev.starling.netfilter.footprint;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.BlockTable;
 import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.HostChange;
 import dev.starling.netfilter.PingTable;
@@ -48,6 +49,8 @@ public enum Footprint {
   BUCKETS(BalanceTable.CHANGE, Need.FORWARDING),
   /** `connections`, `balance`: the nftables table `starling-CLUSTER`, which turns conntrack on */
   FORWARDING(ForwardingTable.CHANGE, Need.FORWARDING, Need.TRACKING),
+  /** A primary: the nftables table `starling_block-CLUSTER`, on each host that is not serving */
+  BLOCK(BlockTable.CHANGE),
   /** `kubernetes.ping`: the nftables table `starling_ping-CLUSTER` */
   PING(PingTable.CHANGE, Need.RESTART),
   /** Egress: the nftables table `starling_egress-CLUSTER`, whose rules expire after a day */

@@ -22,6 +22,7 @@ public final class PrimaryEdges {
   private final Consumer<PrimaryReport> core;
   private final TermStore terms;
   private final FenceRunner fence;
+  private final BlockKeeper blocks;
   private final PeerEchoes echoes = new PeerEchoes();
 
   /** Posts what the term file holds. The core must get that before its first plan. */
@@ -38,6 +39,7 @@ public final class PrimaryEdges {
                 : TermFile.of(Path.of(folder), config.cluster(), Control.BOOT_ID),
             core);
     fence = new FenceRunner(config, core);
+    blocks = new BlockKeeper(config.cluster(), core);
     terms.load();
   }
 
@@ -49,9 +51,10 @@ public final class PrimaryEdges {
     core.accept(configured);
   }
 
-  /** Allows writes to the term file, once the speaker has its port and a view. */
+  /** Allows writes to the term file and the kernel, once the speaker has its port and a view. */
   public void begin() {
     terms.begin();
+    blocks.begin();
   }
 
   /** Takes a request on the loop's thread. It never blocks. */
@@ -62,7 +65,7 @@ public final class PrimaryEdges {
         echoes.read(core);
         echoes.send(toSend);
       }
-      case PrimaryRequest.Block block -> core.accept(new PrimaryReport.Blocked(block.version()));
+      case PrimaryRequest.Block block -> blocks.block(block);
       case PrimaryRequest.Fence(String node) -> fence.start(node);
     }
   }
@@ -76,6 +79,7 @@ public final class PrimaryEdges {
   public void close() throws InterruptedException {
     echoes.close();
     fence.stop();
+    blocks.close();
     terms.close();
   }
 }
