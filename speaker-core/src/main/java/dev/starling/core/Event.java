@@ -63,22 +63,6 @@ public sealed interface Event {
       FeatureValues features)
       implements Event {
 
-    /** A plan from a source that all nodes share. */
-    public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
-      this(
-          plan,
-          linkPolicy,
-          asked,
-          /* fromFile= */ false,
-          PlacementRules.NONE,
-          Map.of(),
-          BgpPlan.NONE,
-          Map.of(),
-          HashOrders.NONE,
-          ServiceProbePlan.NONE,
-          FeatureValues.NONE);
-    }
-
     /** Returns a copy with other nodes and services, or another drain. */
     public PlanChanged withPlan(Plan plan) {
       return new PlanChanged(

@@ -3,9 +3,13 @@ package dev.starling.core;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Announcements;
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
+import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.wire.FieldCodec;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
@@ -127,30 +131,23 @@ public final class Cast {
 
   static PeerMessage.Described said(
       long sequence, View view, Description description, boolean established) {
-    try {
-      return PeerMessage.Described.ofThisRelease(
-          sequence, view.id(), description, established, MACS);
-    } catch (NoSuchMethodError _) {
-      return saidInTheLastRelease(sequence, view.id(), description, established);
-    }
+    return PeerMessage.Described.ofThisRelease(sequence, view.id(), description, established, MACS);
   }
 
-  /**
-   * For 0.4: {@link RestBenchmark} also runs against that release's jars, whose message has the
-   * protocol among its MAC addresses.
-   */
-  private static PeerMessage.Described saidInTheLastRelease(
-      long sequence, ViewId view, Description description, boolean established) {
-    try {
-      Object macs =
-          Protocol.class.getMethod("addTo", SortedSet.class).invoke(Protocol.CURRENT, MACS);
-      return PeerMessage.Described.class
-          .getConstructor(
-              long.class, ViewId.class, Description.class, boolean.class, SortedSet.class)
-          .newInstance(sequence, view, description, established, macs);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("neither this build nor the last release", e);
-    }
+  /** Returns a plan from a source that all nodes share, without any optional rule. */
+  public static Event.PlanChanged planChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
+    return new Event.PlanChanged(
+        plan,
+        linkPolicy,
+        asked,
+        /* fromFile= */ false,
+        PlacementRules.NONE,
+        Map.of(),
+        BgpPlan.NONE,
+        Map.of(),
+        HashOrders.NONE,
+        ServiceProbePlan.NONE,
+        FeatureValues.NONE);
   }
 
   /** Adds the one field that every speaker sends: a report of no links. */

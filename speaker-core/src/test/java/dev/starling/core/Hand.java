@@ -74,7 +74,7 @@ public final class Hand {
    */
   List<Effect> changePlan(Plan plan) {
     List<Effect> effects =
-        new ArrayList<>(step(new Event.PlanChanged(plan, Cast.linkPolicy("a"), /* asked= */ true)));
+        new ArrayList<>(step(Cast.planChanged(plan, Cast.linkPolicy("a"), /* asked= */ true)));
     effects.addAll(step(new Event.LinksConfigured()));
     last = effects;
     return last;

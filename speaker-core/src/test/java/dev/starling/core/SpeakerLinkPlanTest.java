@@ -147,7 +147,7 @@ class SpeakerLinkPlanTest {
   }
 
   private static Event change(Plan plan) {
-    return new Event.PlanChanged(plan, POLICY, false);
+    return Cast.planChanged(plan, POLICY, false);
   }
 
   private static Event reserve(ServiceIp ip, Silence why) {

@@ -228,7 +228,7 @@ class SpeakerTest {
             Map.of(),
             Set.of(),
             Set.of(OURS));
-    hand.step(new Event.PlanChanged(PLAN, policy, false));
+    hand.step(Cast.planChanged(PLAN, policy, false));
     hand.step(new Event.LinksConfigured());
     hand.runMillis(20_000);
     assertThat(hand.answered()).contains(OURS);

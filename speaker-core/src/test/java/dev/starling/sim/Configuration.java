@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.core.Cast;
 import dev.starling.core.Event;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
@@ -73,7 +74,7 @@ final class Configuration {
     InetAddress bind = InetAddress.ofLiteral("198.51.100." + (node.index + 1));
     var policy =
         new LinkPolicy(node.name, bind, new LinkPolicy.BindLink(), List.of(), Set.of(), true);
-    return new Event.PlanChanged(plan, policy, false);
+    return Cast.planChanged(plan, policy, false);
   }
 
   /** The file of a node lacks these IPs from its next change on. */

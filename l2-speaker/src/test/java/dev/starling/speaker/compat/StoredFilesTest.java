@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.core.Event;
+import dev.starling.core.Cast;
 import dev.starling.core.Plan;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
@@ -167,7 +167,7 @@ class StoredFilesTest {
             new Control.Identity("n1", "shop", new InetSocketAddress(bind, 1)),
             change -> reasons.add(change.plan().drain()))) {
       control.post(
-          new Event.PlanChanged(
+          Cast.planChanged(
               new Plan(Examples.set("n1"), List.of(), ""),
               new LinkPolicy("n1", bind, new LinkPolicy.BindLink(), List.of(), Set.of(), false),
               /* asked= */ true));

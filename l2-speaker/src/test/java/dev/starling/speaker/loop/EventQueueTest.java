@@ -2,6 +2,7 @@ package dev.starling.speaker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Cast;
 import dev.starling.core.Event;
 import dev.starling.core.Plan;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
@@ -134,25 +135,24 @@ class EventQueueTest {
 
   @Test
   void ofConfigurationsTheLastOneWaitsInThePlaceOfTheFirst() throws InterruptedException {
-    queue.post(new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), true));
+    queue.post(Cast.planChanged(plan("n1"), Configs.clusterPolicy(), true));
     queue.post(new Event.DrainRequested());
     for (int i = 0; i < 2 * EventQueue.CAPACITY; i++) {
-      queue.post(new Event.PlanChanged(plan("n" + i), Configs.clusterPolicy(), false));
+      queue.post(Cast.planChanged(plan("n" + i), Configs.clusterPolicy(), false));
     }
 
     assertThat(broken).isEmpty();
     assertThat(queue.depth()).isEqualTo(2);
     var last =
-        new Event.PlanChanged(
-            plan("n" + (2 * EventQueue.CAPACITY - 1)), Configs.clusterPolicy(), true);
+        Cast.planChanged(plan("n" + (2 * EventQueue.CAPACITY - 1)), Configs.clusterPolicy(), true);
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(last, 42));
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.DrainRequested(), 42));
 
-    queue.post(new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), false));
+    queue.post(Cast.planChanged(plan("n1"), Configs.clusterPolicy(), false));
     assertThat(queue.poll(0))
         .isEqualTo(
             new EventQueue.Happened(
-                new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), false), 42));
+                Cast.planChanged(plan("n1"), Configs.clusterPolicy(), false), 42));
     assertThat(queue.poll(0)).isNull();
   }
 

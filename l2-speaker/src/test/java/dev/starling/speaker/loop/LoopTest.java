@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.responder.FrameDropReason;
 import dev.starling.arpndp.responder.WitnessProbe;
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Cast;
 import dev.starling.core.Description;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
@@ -383,7 +384,7 @@ class LoopTest {
     queue.post(
         routes.isEmpty()
             ? change
-            : new Event.PlanChanged(change.plan(), Configs.clusterPolicy(), false));
+            : Cast.planChanged(change.plan(), Configs.clusterPolicy(), false));
     turns(2);
     ports.seen(FakeOpener.up("eth0"));
     ViewId first = new ViewId(self, 1);

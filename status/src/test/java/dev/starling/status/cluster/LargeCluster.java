@@ -1,5 +1,6 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.Cast;
 import dev.starling.core.Description;
 import dev.starling.core.Event;
 import dev.starling.core.PeerMessage;
@@ -85,7 +86,7 @@ public final class LargeCluster {
             Set.of(),
             /* reservesHostAddresses= */ true);
     var plan = new Plan(new TreeSet<>(nodes), services);
-    core.step(new Event.PlanChanged(plan, policy, /* asked= */ false), now, now);
+    core.step(Cast.planChanged(plan, policy, /* asked= */ false), now, now);
     core.step(new Event.LinksConfigured(), now, now);
     if (up > 0) {
       core.step(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.core.Cast;
 import dev.starling.core.Event;
 import dev.starling.core.Plan;
 import dev.starling.core.RestartState;
@@ -238,7 +239,7 @@ class ControlTest {
   }
 
   private static Event.PlanChanged plan(String drain) {
-    return new Event.PlanChanged(
+    return Cast.planChanged(
         new Plan(new TreeSet<>(Set.of("n1")), List.of(), drain),
         new LinkPolicy("n1", LOOPBACK, new LinkPolicy.BindLink(), List.of(), Set.of(), false),
         /* asked= */ true);
