@@ -5,7 +5,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -84,7 +83,7 @@ public final class RedrawTrial {
     Function<String, Rule> noted =
         name -> {
           Sets.addClients(batch, family, name, 1, Duration.ofMinutes(1));
-          return in.apply(name).requestsTo(Set.of(loopback)).addresses().update(name);
+          return in.apply(name).requestsTo(loopback).addresses().update(name);
         };
     batch.emptyHook(family, ENTERED, Batch.FORWARD, RedrawTable.BEFORE_RAW);
     noted.apply(ENTERED).proceed();

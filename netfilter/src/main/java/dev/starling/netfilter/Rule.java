@@ -6,8 +6,6 @@ import dev.starling.election.Subnet;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Set;
 
 /**
  * Appends a rule to a chain; a verdict completes it. The attributes of each expression have the
@@ -160,10 +158,14 @@ public final class Rule extends Expressions<Rule> {
     return originalDestination().in(set);
   }
 
-  /** Matches the clients' packets for the range that these IPs span, before any DNAT. */
-  public Rule requestsTo(Set<ServiceIp> ips) {
-    fromInitiator().originalDestination().compare(AT_LEAST, Collections.min(ips).toBytes());
-    return originalDestination().compare(AT_MOST, Collections.max(ips).toBytes());
+  /** Matches the clients' packets whose destination, before any DNAT, is in the set. */
+  public Rule requestsTo(String set) {
+    return fromInitiator().originalDestination().in(set);
+  }
+
+  /** Matches the clients' packets for this IP, before any DNAT. */
+  public Rule requestsTo(ServiceIp ip) {
+    return fromInitiator().originalDestination().compare(EQUAL, ip.toBytes());
   }
 
   private Rule originalDestination() {

@@ -5,7 +5,6 @@ import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,20 +37,12 @@ public final class GatewayLayout {
   /** Also covers a default route that is written as two halves. */
   private static final int DEFAULT_PREFIX = 1;
 
-  /** The local table precedes all rules, so a route within 127.0.0.0/8 has no effect. */
-  private static final byte RECORD_OCTET = 127;
-
-  private static final int RECORD_BITS = 0xff_ffff;
-
   /** A gateway on the link with this index. */
   public record Hop(ServiceIp gateway, int link) {}
 
   public final Set<RouteTable.Entry> routes = new LinkedHashSet<>();
   public final Set<RoutingRules.Entry> rules = new LinkedHashSet<>();
   public final Map<Integer, ReplyMarks.Marked> marks = new TreeMap<>();
-
-  /** The former {@code rp_filter} of each link, as release 0.1.0 records it in these tables. */
-  public final Map<Integer, Integer> recordedFilters = new HashMap<>();
 
   private final int hash;
   private final int firstTable;
@@ -75,11 +66,6 @@ public final class GatewayLayout {
         var hop = new Hop(new ServiceIp(route.via()), route.device());
         slots.put(hop, slot);
         defaults.put(hop, route);
-      }
-      ByteBuffer to = ByteBuffer.wrap(route.to().getAddress());
-      if (owns(route) && to.capacity() == Integer.BYTES && to.get(0) == RECORD_OCTET) {
-        int bits = to.getInt() & RECORD_BITS;
-        recordedFilters.put(bits >> 1, bits & 1);
       }
     }
   }

@@ -127,11 +127,9 @@ public final class ReplyMarks implements AutoCloseable {
             // The speaker's resets belong to no flow of this host.
             in.apply(LOCAL).sourceIn(set).state(TRACKED).replaceMark(MASK, 0, mark).accept();
           }
-          // Without a set, because release 0.1.0 could not delete one that these chains use.
-          Marked marked = Objects.requireNonNull(ips.get(mark));
           in.apply(UNFILTERED)
-              .arrivesOn(marked.link)
-              .requestsTo(marked.ips)
+              .arrivesOn(Objects.requireNonNull(ips.get(mark)).link)
+              .requestsTo(set)
               .replaceMark(-1, 0, REQUEST | mark)
               .accept();
           in.apply(FILTERED).replaceMark(-1, REQUEST | mark, 0).accept();

@@ -2,12 +2,9 @@ package dev.starling.netfilter.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.gateway.GatewayLayout.Hop;
-import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,29 +26,6 @@ class GatewayLayoutTest {
               next.addByMark(slot, "eth1", Set.of(ServiceIp.of("192.0.2.80")), List.of());
             });
     return next;
-  }
-
-  @Test
-  void aSpeakerReadsTheFormerFiltersThatTheFirstReleaseRecords() {
-    GatewayLayout old = after(EMPTY, "a", IntStream.of(1));
-    old.addRoutes(
-        1, new Hop(ServiceIp.of("10.0.2.1"), 3), false, Set.of(InetAddress.getLoopbackAddress()));
-    long table = old.routes.iterator().next().table();
-    for (String record : List.of("127.0.0.5", "127.2.34.224")) {
-      old.routes.add(
-          new RouteTable.Entry(
-              InetAddress.ofLiteral(record),
-              32,
-              RouteTable.GATEWAY_METRIC,
-              table,
-              null,
-              0,
-              null,
-              false));
-    }
-    assertThat(after(old, "a", IntStream.empty()).recordedFilters)
-        .isEqualTo(Map.of(2, 1, 70_000, 0));
-    assertThat(after(old, "b", IntStream.empty()).recordedFilters).isEmpty();
   }
 
   @Test

@@ -93,9 +93,6 @@ final class GatewayKeeper implements AutoCloseable {
     List<RouteTable.Entry> oldRoutes = routes.list(family == Family.IPV6);
     List<RoutingRules.Entry> oldRules = rules.list(family);
     var layout = new GatewayLayout(host.cluster(), oldRoutes, oldRules);
-    for (var each : layout.recordedFilters.entrySet()) {
-      settings.record(new LinkSettings.Former(each.getKey(), Sysctl.RP_FILTER.id, each.getValue()));
-    }
     if (plan.linkPolicy().gateways().keySet().stream().anyMatch(ip -> Family.of(ip) == family)) {
       fill(
           layout,
