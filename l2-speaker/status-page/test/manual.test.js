@@ -44,8 +44,8 @@ test("on a phone, every cell of every table is on the screen", async () => {
 const QUERIES = {
   "split brain": "explanation/split-brain",
   "power loss": "explanation/power-loss",
-  "permit lost": "guides/troubleshooting",
-  "no majority": "guides/troubleshooting",
+  "lease lost": "guides/troubleshooting",
+  "no quorum": "guides/troubleshooting",
   "both database hosts reboot": "guides/primary",
   "2030-01-01T10:11:12.123Z WARN  db-7 suspected after 231 ms of silence: most of the nodes that watch it get no heartbeat":
     "reference/warnings",

@@ -3,16 +3,13 @@ package dev.starling.cli.explain;
 import dev.starling.cli.Command;
 import dev.starling.cli.Console;
 import dev.starling.cli.Failure;
-import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
 import dev.starling.cli.status.Table;
 import dev.starling.cli.status.UnknownNames;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.answer.Ownership;
 import dev.starling.status.node.NodeStatus;
-import java.time.Duration;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -21,9 +18,6 @@ import picocli.CommandLine.ParseResult;
 /** {@code starling owns}. */
 public final class OwnsCommand implements Command {
   private static final int UNKNOWN = 4;
-
-  /** The ages in a status count milliseconds. */
-  private static final Duration BETWEEN_READS = Duration.ofMillis(5);
 
   private final SpeakerOption speaker;
 
@@ -60,7 +54,7 @@ public final class OwnsCommand implements Command {
   @Override
   public int run(ParseResult arguments, Console console) {
     String subject = arguments.matchedPositionalValue(0, "");
-    NodeStatus status = currentStatus(speaker.client(arguments, console));
+    NodeStatus status = speaker.client(arguments, console).status().value();
     return switch (Ownership.of(status, subject)) {
       case Ownership.Known known ->
           console.print(
@@ -73,17 +67,6 @@ public final class OwnsCommand implements Command {
         yield UNKNOWN;
       }
     };
-  }
-
-  private static NodeStatus currentStatus(SpeakerClient client) {
-    // For 0.4 members: a stuck event loop repeats its last status, and does not mark it as stale.
-    NodeStatus.State before = client.status().value().state();
-    LockSupport.parkNanos(BETWEEN_READS.toNanos());
-    NodeStatus status = client.status().value();
-    if (status.state().equals(before)) {
-      throw cannotTell(status, Ownership.STUCK);
-    }
-    return status;
   }
 
   private static String unknown(NodeStatus status, String subject) {

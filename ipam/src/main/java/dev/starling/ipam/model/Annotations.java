@@ -43,8 +43,8 @@ public final class Annotations {
   public static final String CILIUM_OLD_PREFIX = "io.cilium/lb-ipam-";
 
   /**
-   * The requests for IPs of PureLB and OpenELB. They renumber no Service: release 0.4 ignored them,
-   * so a Service may have served under another IP for long.
+   * The requests for IPs of PureLB and OpenELB. They renumber no Service: one that has long served
+   * under another IP would lose its clients.
    */
   public static final List<String> INITIAL_IPS =
       List.of("purelb.io/addresses", "eip.openelb.kubesphere.io/v1alpha1");

@@ -148,7 +148,7 @@ final class Candidacy implements Part {
 
   /**
    * A voter declares no link. Its peers learn that it is a voter only with its fields, which may
-   * come later, and release 0.4 skips that field. No release elects a node without a link.
+   * come later. Until then, they do not elect it because it has no link.
    */
   private SortedSet<String> usableLinks() {
     return members.votesOnly(step.node()) ? Collections.emptySortedSet() : links.advertisedNames();

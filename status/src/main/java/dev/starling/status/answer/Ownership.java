@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether a node owns an IP, so that it may run a job that only the owner runs. */
 public sealed interface Ownership {
-  /** The reason of a speaker whose status is old. */
-  String STUCK = "its event loop does not respond";
-
   /** The speaker knows. The components are the fields of {@code owns --json}. */
   record Known(String node, String ip, boolean owns, @Nullable String owner) implements Ownership {
     private static final int NO = 3;
@@ -37,7 +34,7 @@ public sealed interface Ownership {
   /** Judges an IP, or a service, which stands for its first IP in the status. */
   static Ownership of(NodeStatus status, String subject) {
     if (status.staleMillis() != null) {
-      return new Unsure(STUCK);
+      return new Unsure("its event loop does not respond");
     }
     if (status.isStarting()) {
       return new Unsure("it is starting");

@@ -3,7 +3,6 @@ package dev.starling.status.cluster;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -127,12 +126,11 @@ final class EventRecords {
     int counted = 0;
     for (Failover.Course course : courses) {
       services.addAll(course.services());
-      counted = Math.max(counted, Objects.requireNonNullElse(course.serviceCount(), 0));
+      counted = Math.max(counted, course.serviceCount());
     }
     // Two records may have the same service, so their counts cannot be added.
     boolean exact =
-        courses.stream().allMatch(Failover.Course::namesAllServices)
-            || (courses.size() == 1 && counted > 0);
+        courses.size() == 1 || courses.stream().allMatch(Failover.Course::namesAllServices);
     return new FailoverEvent(
         first.id(),
         cause,

@@ -24,7 +24,6 @@ public record Failover(
    * What the node that took over has recorded. {@code to} is empty if the IPs have stayed.
    *
    * @param services the first of {@code serviceCount}
-   * @param serviceCount null if a member of release 0.4 has made or passed on the record
    */
   public record Course(
       String cause,
@@ -34,16 +33,16 @@ public record Failover(
       List<String> ips,
       int ipCount,
       List<String> services,
-      @Json.OmitNull @Nullable Integer serviceCount,
+      int serviceCount,
       @Nullable Double totalMillis,
       List<NodeStatus.Phase> phases) {
-    private static final int SERVICES_MAX_OF_0_4 = 10;
+    /** Raises a count that is absent, or lower than the number of names. */
+    public Course {
+      serviceCount = Math.max(serviceCount, services.size());
+    }
 
     boolean namesAllServices() {
-      // For 0.4 members: they cut the list without a count.
-      return serviceCount == null
-          ? services.size() < SERVICES_MAX_OF_0_4 || services.size() == ipCount
-          : services.size() >= serviceCount;
+      return services.size() >= serviceCount;
     }
   }
 }

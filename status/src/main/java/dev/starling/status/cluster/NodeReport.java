@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refused by IP: why the node does not answer for an IP that it has won
  * @param apiServer what is wrong with the connection to the API server; empty if nothing is
- * @param primaries its part in the first services that have a primary; release 0.4 reports none
+ * @param primaries its part in the first services that have a primary
  * @param pools empty unless the node's allocator leads
  * @param omitted null if the lists of problems and pools are complete
  */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FailoverEventTest {
@@ -58,12 +57,6 @@ class FailoverEventTest {
     add(0, "DEATH n1 n2", 11, names("a", 11), 11);
     add(1, "DEATH n1 n3", 21, names("a", 21), 21);
     assertThat(services()).isEqualTo("21 of 21");
-  }
-
-  @Test
-  void theTenServicesOfRelease04MayNotBeAll() {
-    add(0, "DEATH n1 n2", 21, names("a", 10), null);
-    assertThat(services()).isEqualTo("10 of at least 10");
   }
 
   @Test
@@ -125,8 +118,7 @@ class FailoverEventTest {
   }
 
   /** A {@code move} has the cause, the old and the new owner, and any node out of contact. */
-  private void add(
-      long atMillis, String move, int ips, List<String> services, @Nullable Integer count) {
+  private void add(long atMillis, String move, int ips, List<String> services, int count) {
     String[] words = (move + " ").split(" ", -1);
     var course =
         new Failover.Course(

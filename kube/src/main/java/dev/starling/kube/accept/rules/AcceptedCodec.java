@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * break, and a BGP cache file with a list for each other known kind.
  *
  * <p>Two more lists have the pools of the settings and the pools of kept IPs. Each entry has its
- * pool and that pool's advertisements as a text of the same form. A last list, which release 0.4
- * skips, has an entry for each IP that has yielded.
+ * pool and that pool's advertisements as a text of the same form. A last list has an entry for each
+ * IP that has yielded.
  *
  * <p>The text omits a BGPPeer's password, because any account that may read Leases would see it. A
  * starting speaker takes the password from the edited object.

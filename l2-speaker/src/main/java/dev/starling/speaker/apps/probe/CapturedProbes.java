@@ -43,10 +43,7 @@ final class CapturedProbes {
       return null;
     }
     int passedOn = count(it -> leaves(it, own) && it.to().port() == own.port().port());
-    // A peer of release 0.1.0 sends more SYNs than a host asks for.
-    return own.withAnswers(
-        Math.clamp((long) counted.atIp() - passedOn, 0, kind.count),
-        Math.min(counted.atNode(), kind.count));
+    return own.withAnswers(Math.max(counted.atIp() - passedOn, 0), counted.atNode());
   }
 
   Set<ServiceIp> sources() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for probes, or its reply. On the wire: {@code P} where the core's messages have their
  * version, and the components in their order. An enum is one byte, and a list follows its length.
- * CONFIRM is COMPARE with a last byte 1, which release 0.1.0 ignores.
+ * CONFIRM is COMPARE with a last byte 1.
  *
  * @param round the first sequence number of the probes
  * @param proxy the health of the sender's kube-proxy. The partner reads its own only if that is bad

@@ -60,7 +60,7 @@ final class StateLines {
     // Meaning (failover 2): A node answers for its IPs only while it has a lease, which its peers
     // renew by confirming its heartbeats. This node was paused or cut off, or the peers have
     // failed, so it stops answering before another node can start. New clients wait until it logs
-    // `lease regained`, or until another node takes over. Release 0.4 wrote `permit lost`.
+    // `lease regained`, or until another node takes over.
     // Remedy: If a peer has just failed, nothing. Otherwise look for packet loss between the nodes,
     // and for a lack of CPU time on this node.
     return draft.says(

@@ -49,7 +49,7 @@ class HandshakesTest {
   }
 
   @Test
-  void anOlderSpeakerTakesTheComparisonOfHostsForItsOwn() {
+  void aConfirmationIsAComparisonWithOneMoreByte() {
     var request =
         new ServiceProbeMessage(
             false,

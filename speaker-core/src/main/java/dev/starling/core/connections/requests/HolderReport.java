@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * {@code serving}. Keys (4 each) follow their number (2). The field has the sender as a holder, the
  * number of absent nodes (1), and for each its name, its age (4) and a holder.
  *
- * <p>An extension follows if it fits, which an older release ignores (see HolderReportTest):
- * further absent nodes in the same form, and then the ranks of the sender and of each absent node.
- * They are a mode (1), and with {@link #LISTED} one byte for each key in ascending order.
+ * <p>An extension follows if it fits: further absent nodes in the same form, and then the ranks of
+ * the sender and of each absent node. They are a mode (1), and with {@link #LISTED} one byte for
+ * each key in ascending order.
  *
  * @param cards the host's own addresses on each link where clients' packets may arrive
  * @param draining the IPs that it has lost, and whose connections it still serves

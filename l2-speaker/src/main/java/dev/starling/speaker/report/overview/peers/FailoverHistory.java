@@ -76,7 +76,6 @@ final class FailoverHistory {
   private final RecentViews views = new RecentViews();
   private final List<Entry> entries = new ArrayList<>();
   private final List<Supplier<Entry>> unshared = new ArrayList<>();
-  private final Set<MemberId> greeted = new HashSet<>();
 
   /** The members whose last index was the same as this one's is now. */
   private final Set<MemberId> agreeing = new HashSet<>();
@@ -145,7 +144,6 @@ final class FailoverHistory {
   void viewInstalled(View next, long nowNanos) {
     views.add(next);
     view = next.members();
-    greeted.retainAll(view);
     // A speaker that is alone misses what the others do meanwhile.
     caughtUp &= view.size() > 1;
     changed(nowNanos);
@@ -265,11 +263,6 @@ final class FailoverHistory {
 
   private void askForIndexes(List<MemberId> peers, long nowNanos) {
     boolean oldest = view.indexOf(self) == 0;
-    if (oldest) {
-      // For 0.4 members: they compare no index, and need the whole history when they join.
-      send(peers.stream().filter(each -> !greeted.contains(each)).toList(), entries, nowNanos);
-    }
-    greeted.addAll(peers);
     List<MemberId> open =
         view.stream()
             .limit(oldest ? view.size() : 1)

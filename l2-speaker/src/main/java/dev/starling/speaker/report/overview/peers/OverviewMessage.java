@@ -31,7 +31,7 @@ record OverviewMessage(int kind, long number, String text) {
   /** Failover records in JSON. */
   static final int FAILOVERS = 5;
 
-  /** The list of a member's failover records, in JSON. Release 0.4 ignores it. */
+  /** The list of a member's failover records, in JSON. */
   static final int INDEX = 6;
 
   private static final byte MARK = 'R';

@@ -40,7 +40,6 @@ class ExchangeTest {
     long clockMillis;
     String epoch = "";
     boolean deaf;
-    boolean ofRelease04;
     final String name;
 
     Node(String name) {
@@ -68,9 +67,6 @@ class ExchangeTest {
             wall());
       }
       for (PacedOutbox.Letter letter : outbox.take(now)) {
-        if (ofRelease04 && letter.message().kind() == OverviewMessage.INDEX) {
-          continue;
-        }
         sent++;
         assertThat(letter.message().encode()).hasSizeLessThan(JGroupsMembership.PAYLOAD_LENGTH_MAX);
         OverviewMessage message =
@@ -82,7 +78,7 @@ class ExchangeTest {
     }
 
     void receive(MemberId from, OverviewMessage message) {
-      if (deaf || (ofRelease04 && message.kind() == OverviewMessage.INDEX)) {
+      if (deaf) {
         return;
       }
       switch (message.kind()) {
@@ -265,15 +261,13 @@ class ExchangeTest {
   }
 
   @Test
-  void aMemberOfRelease04GetsTheHistoryAndIsNotAskedForEver() {
+  void aMemberThatNeverRepliesIsNotAskedForEver() {
     Node oldest = join("n1");
     oldest.takeOver("n3");
     runMillis(3_000);
-    Node old = join("n2");
-    old.ofRelease04 = true;
+    join("n2").deaf = true;
     runMillis(65_000);
 
-    assertThat(old.failoversFrom()).containsExactly("n3");
     assertThat(oldest.history.deadlineNanos()).isEqualTo(Instants.NEVER);
   }
 
