@@ -1,6 +1,7 @@
 package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Model.Fault;
+import dev.starling.core.absence.primary.protocol.Model.Option;
 import dev.starling.core.absence.primary.protocol.ModelHost.Life;
 import dev.starling.core.absence.primary.protocol.Moves.Move;
 import java.util.ArrayDeque;
@@ -16,12 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Visits every state of a {@link Model} breadth first, so that the first violation comes with a
- * shortest history. It starts from a cluster at rest, in which n1 is the primary.
+ * shortest history. It starts from a cluster at rest, in which n1 is the primary, or from a new
+ * service.
  */
 final class Checker {
   /** Without a fence these faults leave the old primary in place, until its speaker is back. */
   private static final Set<Fault> KEEP_THE_PRIMARY =
-      EnumSet.of(Fault.RESTART, Fault.CRASH, Fault.HANG);
+      EnumSet.of(Fault.RESTART, Fault.CRASH, Fault.HANG, Fault.RENAME);
 
   /** After these a pair has no way to tell which host may serve, or three hosts have no quorum. */
   private static final Set<Fault> NOT_OF_ONE_HOST =
@@ -31,10 +33,13 @@ final class Checker {
    * A history ends at this term. Two hosts whose applications are both down take turns at starting
    * them, each time in a new term, so the search would not end otherwise.
    */
-  private static final int TERM_MAX = 6;
+  private static final int TERM_MAX = 5;
+
+  /** The same for the bids of one host, which may ask for the same term again and again. */
+  private static final int BIDS_MAX = 4;
 
   /** A model that has no end for another reason fails, instead of using up the memory. */
-  private static final int STATES_MAX = 3_000_000;
+  private static final int STATES_MAX = Integer.getInteger("max", 3_000_000);
 
   /**
    * The result of a search.
@@ -64,7 +69,14 @@ final class Checker {
 
   private static World atRest(Model model) {
     var world = new World(model);
-    world.hosts.forEach(world::startSpeaker);
+    if (model.has(Option.NEW_SERVICE)) {
+      world.hosts.forEach(host -> host.life = Life.ENDED);
+      world.hosts.getFirst().writable = true;
+      world.hosts.getFirst().hasClients = true;
+      world.lastPrimary = 0;
+      return world;
+    }
+    world.hosts.stream().filter(world::exists).forEach(world::startSpeaker);
     for (int ticks = 0; ticks < 5; ) {
       List<Move> prompt = new Moves(world).prompt;
       ticks += prompt.isEmpty() ? 1 : 0;
@@ -73,6 +85,7 @@ final class Checker {
     if (world.violation == null && world.hosts.getFirst().role() != Role.PRIMARY) {
       world.violation = "no first primary";
     }
+    world.backups = world.hosts.stream().map(host -> host.stored).toList();
     return world;
   }
 
@@ -91,7 +104,7 @@ final class Checker {
       if (seen.size() > STATES_MAX) {
         return found("too many states", each.path);
       }
-      if (world.hosts.stream().anyMatch(it -> it.stored.promised().number() > TERM_MAX)) {
+      if (world.hosts.stream().anyMatch(Checker::hasHadItsTurns)) {
         continue;
       }
       var moves = new Moves(world);
@@ -109,6 +122,10 @@ final class Checker {
     return new Result(seen.size(), "", List.of());
   }
 
+  private static boolean hasHadItsTurns(ModelHost host) {
+    return host.stored.promised().number() > TERM_MAX || host.tokens > BIDS_MAX;
+  }
+
   private List<Integer> visit(Open from, Move move) {
     World next = move.applyTo(from.world);
     List<Integer> key = key(next);
@@ -123,13 +140,17 @@ final class Checker {
    * repaired, and also during a single fault of one host.
    */
   private static boolean lacksPrimary(World world, Moves moves) {
-    boolean single = world.faults == 1 && !NOT_OF_ONE_HOST.contains(world.firstFault);
-    if (!moves.repairs.isEmpty() && !single) {
+    boolean single =
+        world.faults == 1
+            && !NOT_OF_ONE_HOST.contains(world.firstFault)
+            && !world.model.has(Option.NEW_SERVICE);
+    if (world.dataIsLost || (!moves.repairs.isEmpty() && !single)) {
       return false;
     }
     long primaries =
         world.hosts.stream()
-            .filter(it -> it.writable && (it.life == Life.RUNNING || isKept(world, it)))
+            .filter(it -> it.writable)
+            .filter(it -> it.life == Life.RUNNING ? world.answers(it) : isKept(world, it))
             .count();
     return primaries != 1;
   }

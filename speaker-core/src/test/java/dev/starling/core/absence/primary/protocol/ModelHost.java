@@ -2,6 +2,7 @@ package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Commands.Command;
 import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
+import dev.starling.core.absence.primary.protocol.Model.Fault;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -23,6 +24,9 @@ final class ModelHost implements Cloneable {
     PAUSED
   }
 
+  /** A command that fails each time. */
+  record Broken(Command command, Fault how) {}
+
   /** What the speaker knows of one peer. */
   record Known(Contact contact, @Nullable ReplicaReport report, int hostTicks, int speakerTicks) {
     static final Known NOTHING = new Known(Contact.MISSING, null, 0, 0);
@@ -40,6 +44,15 @@ final class ModelHost implements Cloneable {
 
   final int index;
   final String name;
+
+  /** The host whose machine has this name, if it was renamed. */
+  int renamedTo = -1;
+
+  /** The peers in the host's file, and those that its speaker keeps beside them, as bits. */
+  int listed;
+
+  int kept;
+  boolean hasService;
   Life life = Life.OFF;
   @Nullable Decision last;
   Known[] known;
@@ -50,8 +63,10 @@ final class ModelHost implements Cloneable {
   /** The ticks that a hung or paused speaker has missed. */
   int missedTicks;
 
-  /** Whether the speaker has just ended for a planned restart, as the primary. */
+  /** Whether the speaker has just ended for a planned restart, and whether as the primary. */
   boolean restartFile;
+
+  boolean restartsAsPrimary;
 
   boolean diskHangs;
   boolean diskFails;
@@ -60,6 +75,15 @@ final class ModelHost implements Cloneable {
   boolean healthy = true;
   boolean replicationBroken;
   boolean writable;
+
+  /** Whether clients have reached the application since it became writable. */
+  boolean hasClients;
+
+  /** Whether each commit waits for a standby. */
+  boolean waits;
+
+  /** The command that fails, and how; null if all work. */
+  @Nullable Broken broken;
 
   /** Whether the application has everything up to the last change of the primary. */
   boolean current = true;
@@ -89,6 +113,20 @@ final class ModelHost implements Cloneable {
     return last == null ? Role.STANDBY : last.state().role();
   }
 
+  boolean lists(ModelHost peer) {
+    return (listed >> peer.index & 1) != 0;
+  }
+
+  /** Whether the speaker counts the peer as a host of the cluster. */
+  boolean counts(ModelHost peer) {
+    return lists(peer) || known[peer.index].isMember() || (kept >> peer.index & 1) != 0;
+  }
+
+  void setWritable(boolean is) {
+    writable = is;
+    hasClients &= is;
+  }
+
   void store(Memory memory) {
     stored = memory;
     diskFails = false;
@@ -98,6 +136,7 @@ final class ModelHost implements Cloneable {
     life = next;
     last = null;
     running = Command.NONE;
+    kept = 0;
     missedTicks = 0;
     witnessSilent = false;
     diskFails = false;
@@ -106,8 +145,9 @@ final class ModelHost implements Cloneable {
 
   void cutPower() {
     endSpeaker(Life.OFF);
-    writable = false;
+    setWritable(false);
     restartFile = false;
+    restartsAsPrimary = false;
     stored = stored.withToken(0);
   }
 
@@ -116,8 +156,8 @@ final class ModelHost implements Cloneable {
     int bits = 0;
     for (boolean flag :
         new boolean[] {
-          restartFile, diskHangs, diskFails, witnessSilent, drained,
-          healthy, replicationBroken, writable, current, excused
+          restartFile, restartsAsPrimary, diskHangs, diskFails, witnessSilent, drained, hasService,
+          healthy, replicationBroken, writable, hasClients, waits, current, excused
         }) {
       bits = 2 * bits + (flag ? 1 : 0);
     }
@@ -132,6 +172,8 @@ final class ModelHost implements Cloneable {
             tokens,
             missedTicks,
             behindTicks,
+            String.valueOf(broken),
+            List.of(renamedTo, listed, kept),
             bits));
   }
 

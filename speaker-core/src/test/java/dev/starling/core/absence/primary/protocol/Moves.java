@@ -4,6 +4,7 @@ import dev.starling.core.absence.primary.protocol.Commands.Command;
 import dev.starling.core.absence.primary.protocol.Facts.Outcome;
 import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import dev.starling.core.absence.primary.protocol.Model.Fault;
+import dev.starling.core.absence.primary.protocol.Model.Option;
 import dev.starling.core.absence.primary.protocol.ModelHost.Known;
 import dev.starling.core.absence.primary.protocol.ModelHost.Life;
 import java.util.ArrayList;
@@ -50,12 +51,17 @@ final class Moves {
         addMessages(host);
         addWork(host);
       }
-      addRepairs(host);
-      if (world.faults < world.model.faults()) {
-        world.model.alphabet().forEach(fault -> addFault(fault, host));
+      if (world.exists(host)) {
+        addRepairs(host);
       }
     }
     world.cuts.forEach(this::addRepairs);
+    if (world.faults < world.model.faults()) {
+      world.hosts.forEach(host -> world.model.alphabet().forEach(fault -> addFault(fault, host)));
+    }
+    if (prompt.isEmpty()) {
+      world.hosts.stream().filter(world::exists).forEach(this::addOperatorsWork);
+    }
   }
 
   private void prompt(String text, ModelHost host, BiConsumer<World, ModelHost> change) {
@@ -131,11 +137,13 @@ final class Moves {
       prompt("HOST stores its term", host, (_, it) -> it.store(last.state().memory()));
     }
     if (host.running != Command.NONE) {
-      boolean works = host.running == Command.DEMOTE || host.healthy;
-      prompt("HOST ends " + host.running, host, (next, it) -> endCommand(next, it, works));
+      prompt("HOST ends " + host.running, host, Moves::endCommand);
+    }
+    if (last.state().redundancy().running() != Redundancy.Mode.UNKNOWN) {
+      prompt("HOST ends onStandbyChange", host, Moves::endStandbyChange);
     }
     for (ModelHost peer : world.hosts) {
-      if (last.toFence().contains(peer.name)) {
+      if (last.toFence().contains(peer.name) && reachesController(host)) {
         int fencer = host.index;
         prompt(host.name + " fences HOST", peer, (next, it) -> fence(next, fencer, it));
         // Two hosts take turns if each knows that it may be fenced itself; see FencesTest.
@@ -154,9 +162,15 @@ final class Moves {
     }
   }
 
-  private static void endForRestart(ModelHost host) {
+  /** The model leaves out the endless retries of a fence, unless their end matters. */
+  private boolean reachesController(ModelHost host) {
+    return !world.model.has(Option.SYNCHRONOUS) || world.reachesWitness(host);
+  }
+
+  static void endForRestart(ModelHost host) {
     State state = Objects.requireNonNull(host.last).state();
-    host.restartFile = state.role().leads() && state.watch() == State.Watch.KEPT;
+    host.restartFile = true;
+    host.restartsAsPrimary = state.role().leads() && state.watch() == State.Watch.KEPT;
     host.endSpeaker(Life.ENDED);
   }
 
@@ -164,22 +178,43 @@ final class Moves {
     victim.cutPower();
     for (ModelHost host : world.hosts) {
       boolean told = host.index == fencer || host.known[fencer].contact() == Contact.MEMBER;
-      if (told && host.known[victim.index].contact() == Contact.MISSING) {
+      if (told && host != victim) {
         host.known[victim.index] = host.known[victim.index].with(Contact.STOPPED);
       }
     }
   }
 
-  private static void endCommand(World world, ModelHost host, boolean works) {
+  static void endCommand(World world, ModelHost host) {
     boolean promotes = host.running == Command.PROMOTE;
+    Fault failure =
+        host.broken != null && host.broken.command() == host.running ? host.broken.how() : null;
     host.running = Command.NONE;
-    if (promotes && works) {
-      world.promoted(host);
+    if (failure == null || failure == Fault.COMMAND_FAILS_LATE) {
+      host.setWritable(promotes && (host.healthy || host.writable));
+    } else if (promotes) {
+      host.setWritable(host.hasClients);
+    } else {
+      host.healthy &= failure == Fault.COMMAND_FAILS_EARLY;
     }
-    host.writable = works ? promotes : host.writable;
+    // An application that a failed command has promoted, wholly or in part, is no standby any more.
+    host.replicationBroken |=
+        promotes
+            && failure != null
+            && failure != Fault.COMMAND_FAILS_EARLY
+            && world.model.has(Option.STANDBY_CHECK);
+    boolean works = failure == null && (host.healthy || !promotes);
     Outcome good = promotes ? Outcome.PROMOTED : Outcome.DEMOTED;
     Outcome bad = promotes ? Outcome.PROMOTION_FAILED : Outcome.DEMOTION_FAILED;
     world.step(host, 0, 0, works ? good : bad);
+  }
+
+  /** The command that makes commits wait succeeds only once a standby has them all. */
+  private static void endStandbyChange(World world, ModelHost host) {
+    Redundancy.Mode mode = Objects.requireNonNull(host.last).state().redundancy().running();
+    host.waits |= mode == Redundancy.Mode.REPLICATED && host.healthy;
+    boolean works =
+        host.healthy && (!host.waits || world.hosts.stream().anyMatch(world::isReplicating));
+    world.step(host, new ModelFacts(world, host, 0, 0, Outcome.NONE).afterStandbyChange(works));
   }
 
   private void addRepairs(ModelHost host) {
@@ -196,20 +231,56 @@ final class Moves {
     if (!host.healthy) {
       repair("HOST's application returns", host, (_, it) -> revive(it));
     }
-    if (host.replicationBroken) {
-      repair("HOST replicates again", host, (_, it) -> it.replicationBroken = false);
-    }
     if (host.drained) {
       repair("HOST is undrained", host, (_, it) -> it.drained = false);
     }
   }
 
-  private static void revive(ModelHost host) {
-    host.healthy = true;
-    host.writable = host.role() == Role.PRIMARY;
+  /** A person is slower than any prompt move. */
+  private void addOperatorsWork(ModelHost host) {
+    addEdits(host);
+    if (host.replicationBroken) {
+      repair("HOST replicates again", host, (_, it) -> it.replicationBroken = false);
+    }
+    if (host.broken != null && host.running == Command.NONE) {
+      repair("HOST's command is repaired", host, (_, it) -> it.broken = null);
+    }
+    if (mayRejoin(host)) {
+      repair(
+          "the operator lets HOST rejoin",
+          host,
+          (next, it) -> next.step(it, new ModelFacts(next, it, 0, 0, Outcome.NONE).rejoining()));
+    }
   }
 
-  private static void start(World world, ModelHost host) {
+  private boolean mayRejoin(ModelHost host) {
+    return !world.model.has(Option.STANDBY_CHECK)
+        && host.isAwake()
+        && world.isReplicating(host)
+        && Objects.requireNonNull(host.last).report().fitness() == Fitness.OUTDATED;
+  }
+
+  /** The operator brings the host's file into line with the cluster, one change at a time. */
+  private void addEdits(ModelHost host) {
+    if (world.isCandidate(host) && !host.hasService) {
+      repair("HOST's file gets the service", host, World::addService);
+    }
+    int wanted =
+        world.hosts.stream()
+            .filter(peer -> peer != host && world.exists(peer))
+            .mapToInt(peer -> 1 << peer.index)
+            .sum();
+    if (host.listed != wanted) {
+      repair("HOST's file gets the right peers", host, (_, it) -> Faults.list(it, wanted));
+    }
+  }
+
+  private static void revive(ModelHost host) {
+    host.healthy = true;
+    host.setWritable(host.writable || host.role() == Role.PRIMARY);
+  }
+
+  static void start(World world, ModelHost host) {
     for (ModelHost peer : world.hosts) {
       if (peer.known[host.index].isMember()) {
         peer.known[host.index] = peer.known[host.index].with(Contact.MISSING);
@@ -228,56 +299,16 @@ final class Moves {
     }
   }
 
-  private static List<World.Cut> with(List<World.Cut> cuts, World.Cut more) {
+  static List<World.Cut> with(List<World.Cut> cuts, World.Cut more) {
     return Stream.concat(cuts.stream(), Stream.of(more)).toList();
   }
 
   private void addFault(Fault fault, ModelHost host) {
-    if (canStrike(fault, host)) {
-      faults.add(new Move(fault + " at HOST", host.index, (next, it) -> strike(fault, next, it)));
-    }
-  }
-
-  private boolean canStrike(Fault fault, ModelHost host) {
-    boolean candidate = host.index < world.model.candidates();
-    boolean isNew =
-        world.cuts.stream().noneMatch(it -> it.fault() == fault && it.host() == host.index);
-    boolean isFirstCut = world.cuts.stream().allMatch(it -> it.fault() == Fault.WITNESS_DIES);
-    return switch (fault) {
-      case POWER_CUT -> host.life != Life.OFF;
-      case STOP, RESTART, CRASH, HANG, PAUSE -> host.life == Life.RUNNING;
-      case DEAD_PORT, DEAD_PORT_OF_TWO -> isNew;
-      case FIREWALL -> isNew && (host.index == 0 || world.hosts.size() > 2);
-      case SPLIT -> isFirstCut;
-      case SPLIT_WITH_ROUTER -> isFirstCut && world.hosts.size() > 2;
-      case ISOLATED_PORTS -> isFirstCut && host.index == 0;
-      case WITNESS_DIES -> isNew && host.index == 0;
-      case DISK_HANGS -> !host.diskHangs && host.isAwake();
-      case COMMAND_FAILS -> host.running != Command.NONE && host.isAwake();
-      case APPLICATION_DIES -> candidate && host.healthy && host.isAwake();
-      case REPLICATION_BREAKS -> candidate && !host.replicationBroken && !host.writable;
-      case DRAIN -> candidate && !host.drained && host.isAwake();
-    };
-  }
-
-  private static void strike(Fault fault, World world, ModelHost host) {
-    world.firstFault = world.faults++ == 0 ? fault : world.firstFault;
-    switch (fault) {
-      case POWER_CUT -> host.cutPower();
-      case STOP -> host.life = Life.STOPPING;
-      case RESTART -> host.life = Life.RESTARTING;
-      case CRASH -> host.endSpeaker(Life.ENDED);
-      case HANG -> host.life = Life.HUNG;
-      case PAUSE -> host.life = Life.PAUSED;
-      case DISK_HANGS -> host.diskHangs = true;
-      case COMMAND_FAILS -> endCommand(world, host, false);
-      case APPLICATION_DIES -> {
-        host.healthy = false;
-        host.writable = false;
-      }
-      case REPLICATION_BREAKS -> host.replicationBroken = true;
-      case DRAIN -> host.drained = true;
-      default -> world.cuts = with(world.cuts, new World.Cut(fault, host.index, false, false));
+    // A host that is renamed in the middle of a bid leaves a term that only the operator can clear.
+    boolean inTime = fault != Fault.RENAME || prompt.isEmpty();
+    if (inTime && world.exists(host) && Faults.canStrike(fault, world, host)) {
+      faults.add(
+          new Move(fault + " at HOST", host.index, (next, it) -> Faults.strike(fault, next, it)));
     }
   }
 }

@@ -1,35 +1,29 @@
 package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Commands.Command;
-import dev.starling.core.absence.primary.protocol.Facts.Election;
 import dev.starling.core.absence.primary.protocol.Facts.Outcome;
-import dev.starling.core.absence.primary.protocol.Facts.StandbyCheck;
-import dev.starling.core.absence.primary.protocol.Facts.Witness;
 import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import dev.starling.core.absence.primary.protocol.Model.Fault;
+import dev.starling.core.absence.primary.protocol.Model.Option;
 import dev.starling.core.absence.primary.protocol.Model.Rule;
 import dev.starling.core.absence.primary.protocol.ModelHost.Known;
 import dev.starling.core.absence.primary.protocol.ModelHost.Life;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts that run the real {@link PrimaryMachine}, and the network between them. It derives each
- * host's {@link Facts}, and knows what the applications really do.
+ * Hosts that run the real {@link PrimaryMachine}, and the network between them. It knows what the
+ * applications really do; {@link ModelFacts} tells each host what it can see of that.
  *
  * <p>Time passes in ticks. A primary's tolerance ends with the first, the takeover delay with the
  * second, and each pause between two attempts of a command within one.
  */
 final class World implements Cloneable {
   static final long TICK_NANOS = 100_000_000_000L;
-  private static final long DELAY_NANOS = TICK_NANOS * 14 / 10;
 
   /** A standby counts as too old when the primary has served this many ticks without it. */
   private static final int BEHIND_TICKS = 4;
@@ -48,6 +42,13 @@ final class World implements Cloneable {
   int faults;
   @Nullable Fault firstFault;
   int lastPrimary = -1;
+  boolean usesSpare;
+
+  /** Whether a fault has destroyed the disk of the last primary, so that none may be left. */
+  boolean dataIsLost;
+
+  /** The term files at rest, which are the backups. */
+  List<Memory> backups = List.of();
 
   /** For how long the primary of a pair has had its witness while its peer's host was off. */
   int aloneTicks;
@@ -59,6 +60,23 @@ final class World implements Cloneable {
     for (int i = 0; i < model.hosts(); i++) {
       hosts.add(new ModelHost(i, model.hosts()));
     }
+    for (ModelHost host : hosts) {
+      host.listed = ((1 << (model.has(Option.SPARE) ? spare().index : hosts.size())) - 1);
+      host.listed &= ~(1 << host.index);
+      host.hasService = isCandidate(host) && !model.has(Option.NEW_SERVICE);
+    }
+    spare().current = !model.has(Option.SPARE);
+  }
+
+  /** Returns the host that {@link Option#SPARE} leaves out of the files. */
+  ModelHost spare() {
+    return hosts.getLast();
+  }
+
+  /** Whether the host belongs to the cluster, as the operator wants it by now. */
+  boolean exists(ModelHost host) {
+    boolean unused = model.has(Option.SPARE) && host == spare() && !usesSpare;
+    return host.renamedTo < 0 && !unused;
   }
 
   World copy() {
@@ -75,7 +93,9 @@ final class World implements Cloneable {
     List<Integer> key = new ArrayList<>();
     hosts.forEach(host -> key.add(host.key(numbers)));
     String first = faults == 1 ? String.valueOf(firstFault) : "";
-    key.add(numbers.applyAsInt(List.of(cuts, faults, first, lastPrimary, aloneTicks)));
+    key.add(
+        numbers.applyAsInt(
+            List.of(cuts, faults, first, lastPrimary, usesSpare, dataIsLost, aloneTicks)));
     return List.copyOf(key);
   }
 
@@ -97,7 +117,7 @@ final class World implements Cloneable {
   }
 
   boolean hostAnswers(ModelHost asker, ModelHost host) {
-    return host.kernelRuns()
+    return (host.renamedTo < 0 ? host : hosts.get(host.renamedTo)).kernelRuns()
         && !isCut(asker, host, it -> it != Fault.FIREWALL && it != Fault.DEAD_PORT_OF_TWO);
   }
 
@@ -151,15 +171,37 @@ final class World implements Cloneable {
     host.life = Life.RUNNING;
     boolean forgets = model.lacks(Rule.MEMORY);
     host.stored = forgets ? Memory.NONE.withToken(host.stored.token()) : host.stored;
-    boolean watching = host.restartFile || host.stored.equals(Memory.NONE);
-    State state = State.atStart(host.name, host.stored, watching);
-    host.last = Decision.atStart(state);
-    host.restartFile = false;
+    boolean watching = host.restartsAsPrimary || host.stored.equals(Memory.NONE);
+    host.last = Decision.atStart(State.atStart(host.name, host.stored, watching));
+    for (ModelHost peer : hosts) {
+      host.kept |= peer != host && host.stored.names(peer.name) ? 1 << peer.index : 0;
+    }
     step(host, 0, 0, Outcome.NONE);
+    host.restartFile = false;
+    host.restartsAsPrimary = false;
+  }
+
+  /** A host that has only voted knows nothing of its application, so it starts afresh. */
+  void addService(ModelHost host) {
+    host.hasService = true;
+    if (host.last != null && !host.role().mayWrite()) {
+      State state = host.last.state();
+      boolean watching = state.watch() == State.Watch.KEPT;
+      host.last = Decision.atStart(State.atStart(host.name, state.memory(), watching));
+    }
+  }
+
+  /** Whether clients reach the application at the service's IP. */
+  boolean answers(ModelHost host) {
+    return host.last != null
+        && (model.lacks(Rule.IP_LAST) ? host.role().leads() : host.last.state().serves());
   }
 
   /** Lets every speaker react to what it can see now. */
   void settle() {
+    for (ModelHost host : hosts) {
+      admitClients(host);
+    }
     for (ModelHost host : hosts) {
       replicate(host);
     }
@@ -178,7 +220,7 @@ final class World implements Cloneable {
     return host.index == lastPrimary && host.writable && host.healthy && host.kernelRuns();
   }
 
-  private boolean isReplicating(ModelHost host) {
+  boolean isReplicating(ModelHost host) {
     return canCopy(host) && isServing(hosts.get(lastPrimary));
   }
 
@@ -193,7 +235,8 @@ final class World implements Cloneable {
         && speakersMeet(primary, standby)
         && report != null
         && report.role() == Role.PRIMARY
-        && report.healthy();
+        && report.healthy()
+        && !report.copies().alone();
   }
 
   private boolean canCopy(ModelHost host) {
@@ -206,7 +249,11 @@ final class World implements Cloneable {
   }
 
   private void replicate(ModelHost host) {
-    if (isReplicating(host)) {
+    ModelHost primary = lastPrimary < 0 ? host : hosts.get(lastPrimary);
+    if (model.has(Option.SYNCHRONOUS) && primary != host && !primary.waits) {
+      // Even a standby that streams lacks the last commits of a primary that does not wait for it.
+      host.current &= !isServing(primary) || primary.excused;
+    } else if (isReplicating(host)) {
       host.current = true;
       host.behindTicks = 0;
     }
@@ -218,14 +265,16 @@ final class World implements Cloneable {
   private void listen(ModelHost host, int ticks) {
     host.witnessSilent = !reachesWitness(host) && (host.witnessSilent || ticks > 0);
     int members = 1;
+    int all = 1;
     for (ModelHost peer : hosts) {
       members += peer != host && host.known[peer.index].isMember() ? 1 : 0;
+      all += peer != host && host.counts(peer) ? 1 : 0;
     }
-    boolean counts =
-        2 * members > hosts.size() || (2 * members == hosts.size() && !host.witnessSilent);
+    boolean counts = 2 * members > all || (2 * members == all && !host.witnessSilent);
+    int ticksMax = model.has(Option.SYNCHRONOUS) && model.fences() ? 4 : 2;
     for (ModelHost peer : hosts) {
       Known known = host.known[peer.index];
-      if (peer != host && known.contact() == Contact.MISSING) {
+      if (peer != host && known.contact() == Contact.MISSING && host.counts(peer)) {
         boolean deaf = model.lacks(Rule.PROOF);
         boolean speaks = !counts || (!deaf && hearsSpeaker(host, peer));
         boolean answers = speaks || (!deaf && hostAnswers(host, peer));
@@ -233,7 +282,7 @@ final class World implements Cloneable {
             new Known(
                 Contact.MISSING,
                 known.report(),
-                answers ? 0 : Math.min(2, known.hostTicks() + ticks),
+                answers ? 0 : Math.min(ticksMax, known.hostTicks() + ticks),
                 speaks ? 0 : Math.min(2, known.speakerTicks() + ticks));
       }
     }
@@ -248,17 +297,19 @@ final class World implements Cloneable {
             && primary != null
             && primary.life == Life.RUNNING
             && primary.role() == Role.PRIMARY
+            && primary.hasService
             && hosts.get(1 - lastPrimary).life == Life.OFF;
     boolean witnessed = primary != null && reachesWitness(primary);
     boolean counts = aloneTicks == ALONE_TICKS || witnessed;
     aloneTicks = alone && counts && faults > 0 ? Math.min(ALONE_TICKS, aloneTicks + 1) : 0;
     for (ModelHost host : hosts) {
       boolean misses = primary != null && primary != host && isServing(primary) && !primary.excused;
-      if (model.checksStandby() && misses && !isReplicating(host)) {
+      if (misses && host.current && !primary.waits && !isReplicating(host)) {
         host.behindTicks = Math.min(BEHIND_TICKS, host.behindTicks + 1);
       }
       host.excused |= (!host.isAwake() || host.role() == Role.UNDEMOTED) && writesUnseen(host);
       host.restartFile = false;
+      host.restartsAsPrimary = false;
     }
     for (ModelHost host : hosts) {
       if (host.isAwake()) {
@@ -295,21 +346,31 @@ final class World implements Cloneable {
 
   /** Steps the machine until it rests, because its own report feeds its election. */
   void step(ModelHost host, long elapsedNanos, long pausedNanos, Outcome outcome) {
-    boolean moves = stepOnce(host, elapsedNanos, pausedNanos, outcome);
+    step(host, new ModelFacts(this, host, elapsedNanos, pausedNanos, outcome));
+  }
+
+  void step(ModelHost host, ModelFacts first) {
+    boolean moves = stepOnce(host, first);
     for (int i = 0; moves && i < STEPS_MAX; i++) {
-      moves = stepOnce(host, 0, 0, Outcome.NONE);
+      moves = stepOnce(host, new ModelFacts(this, host, 0, 0, Outcome.NONE));
     }
     if (moves) {
       violation = host.name + " never rests: " + host.last;
     }
   }
 
-  private boolean stepOnce(ModelHost host, long elapsedNanos, long pausedNanos, Outcome outcome) {
+  private boolean stepOnce(ModelHost host, ModelFacts seen) {
     Decision before = Objects.requireNonNull(host.last);
-    Decision next =
-        PrimaryMachine.step(
-            sabotaged(host, before.state()), facts(host, elapsedNanos, pausedNanos, outcome));
-    host.tokens += next.state().candidacy().token() == nextToken(host) ? 1 : 0;
+    Decision next = PrimaryMachine.step(seen.sabotaged(before.state()), seen.facts());
+    host.tokens += next.state().candidacy().token() == seen.nextToken() ? 1 : 0;
+    storeIfUnobservable(host, next.state().memory());
+    host.kept = 0;
+    for (ModelHost peer : hosts) {
+      host.kept |= next.retained().contains(peer.name) ? 1 << peer.index : 0;
+      if (!host.counts(peer)) {
+        host.known[peer.index] = Known.NOTHING;
+      }
+    }
     host.last =
         new Decision(
             next.state(),
@@ -318,142 +379,69 @@ final class World implements Cloneable {
             next.obstacle(),
             false,
             List.of(),
-            next.toFence());
+            next.toFence(),
+            List.of());
     if (next.command() != Command.NONE) {
       begin(host, next.command(), before.state().role());
     }
+    Redundancy redundancy = next.state().redundancy();
+    host.waits &= redundancy.running() != Redundancy.Mode.ONLY_COPY;
+    host.waits &= !model.lacks(Rule.ONLY_COPY) || redundancy.aloneNanos() == 0;
     return !host.last.equals(before);
   }
 
-  private State sabotaged(ModelHost host, State state) {
-    Memory memory = state.memory();
-    if (model.lacks(Rule.STAY) && memory.sole()) {
-      memory = new Memory(memory.promised(), memory.served(), memory.copy(), false, memory.token());
+  /** Only a boot reads some fields, so their writes need no order once no fault is left. */
+  private void storeIfUnobservable(ModelHost host, Memory next) {
+    Memory rest = next.withCopy(host.stored.copy()).withServing(host.stored.serving());
+    boolean calm = faults == model.faults() && host.life == Life.RUNNING && !host.diskHangs;
+    if (calm && !host.diskFails && rest.equals(host.stored)) {
+      host.store(next);
     }
-    boolean forgives = model.lacks(Rule.TIE) && reachesWitness(host);
-    return new State(
-        state.role(),
-        memory,
-        state.soleOnDisk(),
-        state.candidacy(),
-        forgives ? State.Watch.KEPT : state.watch(),
-        state.unbackedNanos(),
-        state.resumes(),
-        state.lag(),
-        state.commands());
   }
 
   private void begin(ModelHost host, Command command, Role before) {
     host.running = command;
     if (command == Command.PROMOTE) {
-      if (!host.current && !host.excused) {
+      boolean hasData = !model.has(Option.SHARED_DISK) && hosts.stream().anyMatch(it -> it.current);
+      if (hasData && !host.current && !host.excused) {
         violation = host.name + " is promoted, and has missed a promotion";
-      } else if (host.behindTicks == BEHIND_TICKS && host.index != lastPrimary) {
+      } else if (hasData && host.behindTicks == BEHIND_TICKS && host.index != lastPrimary) {
         violation = host.name + " is promoted, and lacks writes";
       }
-      host.writable |= host.healthy;
+      host.writable |= host.healthy && host.broken == null;
     } else if (before == Role.PRIMARY
         && aloneTicks == ALONE_TICKS
         && hosts.get(1 - host.index).life == Life.OFF
         && host.life == Life.RUNNING
+        && host.hasService
         && !host.drained) {
       violation = host.name + " is demoted, and has no rival";
     }
   }
 
-  void promoted(ModelHost host) {
-    if (host.excused && !host.current) {
-      // The host was paused during the command, and another one has succeeded it meanwhile.
+  /** Clients write as soon as they reach a writable application, whatever its commands report. */
+  private void admitClients(ModelHost host) {
+    // An excused host may have been paused during its command, and has a successor by now.
+    if (!host.writable || !host.kernelRuns() || !answers(host) || (host.excused && !host.current)) {
       return;
     }
-    if (lastPrimary != host.index) {
-      hosts.forEach(each -> each.current = each == host);
-      aloneTicks = 0;
-    }
+    host.hasClients = true;
     host.behindTicks = 0;
+    if (lastPrimary == host.index) {
+      return;
+    }
+    if (lastPrimary >= 0 && !model.has(Option.SHARED_DISK)) {
+      // The old primary follows the new one only once the operator has rebuilt it.
+      hosts.get(lastPrimary).replicationBroken = exists(hosts.get(lastPrimary));
+    }
+    hosts.forEach(each -> each.current = each == host);
+    hosts.forEach(each -> each.waits = false);
+    host.replicationBroken = false;
+    aloneTicks = 0;
     lastPrimary = host.index;
   }
 
-  private long nextToken(ModelHost host) {
-    return 10L * (host.tokens + 1) + host.index;
-  }
-
-  private boolean isCandidate(ModelHost host) {
+  boolean isCandidate(ModelHost host) {
     return host.index < model.candidates();
-  }
-
-  private Facts facts(ModelHost host, long elapsedNanos, long pausedNanos, Outcome outcome) {
-    boolean leased = hasLease(host);
-    List<KnownHost> peers = new ArrayList<>();
-    for (ModelHost peer : hosts) {
-      if (peer != host) {
-        Known known = host.known[peer.index];
-        boolean probed = !known.isMember() || !leased;
-        var silence =
-            new KnownHost.Silence(
-                known.hostTicks() * TICK_NANOS,
-                known.speakerTicks() * TICK_NANOS,
-                probed && !model.lacks(Rule.PROOF) && hostAnswers(host, peer));
-        var setup = new KnownHost.Setup(true, model.fences() && isCandidate(peer), true);
-        peers.add(
-            new KnownHost(
-                peer.name, known.contact(), known.report(), isCandidate(peer), setup, silence));
-      }
-    }
-    boolean leaving = host.life == Life.STOPPING;
-    boolean fences = model.fences() && isCandidate(host);
-    Witness lost = host.witnessSilent ? Witness.SILENT : Witness.LATE;
-    boolean deadPort =
-        cuts.stream().anyMatch(it -> it.host == host.index && it.fault == Fault.DEAD_PORT_OF_TWO);
-    return new Facts(
-        new Facts.Self(
-            host.name, isCandidate(host), fences, false, leaving, false, nextToken(host)),
-        new Facts.Time(elapsedNanos, pausedNanos, DELAY_NANOS),
-        peers,
-        leased,
-        new Facts.Network(reachesWitness(host) ? Witness.ANSWERS : lost, !deadPort),
-        election(host, leased),
-        new Facts.Application(host.healthy, standbyCheck(host), 0),
-        outcome,
-        new Facts.Disk(host.stored, isWriting(host), host.diskFails));
-  }
-
-  private StandbyCheck standbyCheck(ModelHost host) {
-    if (!model.checksStandby() || model.lacks(Rule.FITNESS)) {
-      return StandbyCheck.NONE;
-    }
-    return isReplicating(host) ? StandbyCheck.PASSING : StandbyCheck.FAILING;
-  }
-
-  /** Ranks as the real election does: by health, then the present primary, then a fixed order. */
-  private Election election(ModelHost host, boolean leased) {
-    Map<String, ReplicaReport> reports = new HashMap<>();
-    reports.put(host.name, Objects.requireNonNull(host.last).report());
-    List<ModelHost> members = new ArrayList<>(List.of(host));
-    for (ModelHost peer : hosts) {
-      Known known = host.known[peer.index];
-      if (peer != host && known.contact() == Contact.JOINING) {
-        return Election.UNSETTLED;
-      }
-      if (peer != host && known.contact() == Contact.MEMBER) {
-        reports.put(peer.name, Objects.requireNonNull(known.report()));
-        members.add(peer);
-      }
-    }
-    boolean isolated = members.size() == 1 && !reachesWitness(host);
-    members.removeIf(it -> !isCandidate(it) || it.drained || it.life == Life.STOPPING);
-    members.sort(
-        Comparator.comparing(
-                (ModelHost it) -> !reports.getOrDefault(it.name, ReplicaReport.NONE).healthy())
-            .thenComparing(it -> !reports.getOrDefault(it.name, ReplicaReport.NONE).role().leads())
-            .thenComparingInt(it -> it.index));
-    String winner =
-        Successors.of(reports, "")
-            .choose(
-                test -> members.stream().map(it -> it.name).filter(test).findFirst().orElse(null));
-    if (host.name.equals(winner)) {
-      return isolated && !host.last.report().sole() ? Election.OPEN : Election.CHOSEN;
-    }
-    return !members.contains(host) || (winner != null && leased) ? Election.YIELD : Election.OPEN;
   }
 }
