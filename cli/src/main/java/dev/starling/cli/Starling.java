@@ -9,6 +9,7 @@ import dev.starling.cli.drain.DrainCommand;
 import dev.starling.cli.drain.MoveCommand;
 import dev.starling.cli.drain.PauseCommand;
 import dev.starling.cli.drain.PromoteCommand;
+import dev.starling.cli.drain.RejoinCommand;
 import dev.starling.cli.explain.OwnsCommand;
 import dev.starling.cli.explain.SimulateCommand;
 import dev.starling.cli.explain.WhyCommand;
@@ -69,6 +70,7 @@ public final class Starling {
             new PauseCommand(/* pause= */ false),
             new MoveCommand(),
             new PromoteCommand(),
+            new RejoinCommand(),
             new DoctorCommand(defaultFile),
             new BundleCommand(defaultFile, this::run),
             new CleanupCommand(process),

@@ -4,6 +4,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.Owners;
+import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.balance.buckets.BalancedIps;
 import dev.starling.core.health.CheckResult;
@@ -62,8 +63,15 @@ final class MixedHost {
   String routeCommand = "route";
   boolean hasExtraIp;
 
-  /** Whether the database has a quick check, and one with {@code when: standby}. */
-  boolean checksStandby;
+  boolean checksQuickly;
+
+  /** Whether a database that promotes has a standby check, and whether that passes. */
+  boolean checksStandby = true;
+
+  boolean follows = true;
+
+  /** More settings for the database, each before a comma. */
+  String databaseSettings = "";
 
   /** More settings for the service of that IP, each after a comma. */
   String extraSettings = "";
@@ -292,6 +300,8 @@ final class MixedHost {
     if (!tested) {
       return;
     }
+    cluster.step(
+        node(), new Event.PrimaryReported(new PrimaryReport.StandbyChecked("db", follows)));
     file.services().stream()
         .filter(options -> !options.checks().isEmpty())
         .sorted(Comparator.comparing(ServiceSettings::name))

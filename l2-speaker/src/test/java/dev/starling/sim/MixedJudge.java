@@ -73,7 +73,7 @@ final class MixedJudge {
           Harm.TWO_PRIMARIES, "a way back", next + " is promoted, and has missed a promotion");
     }
     for (MixedHost old : hosts) {
-      if (old == next || !old.writable || (old.sick && old.releaseFails)) {
+      if (old == next || !old.writable) {
         continue;
       }
       if (faults.all.stream().anyMatch(it -> hasKeptFromDemoting(it, old))) {

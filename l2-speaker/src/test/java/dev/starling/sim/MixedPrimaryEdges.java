@@ -3,6 +3,7 @@ package dev.starling.sim;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
+import dev.starling.core.absence.primary.edge.TermRecords;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings;
@@ -11,10 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The term file, the echo socket and the fence command of one host. */
+/** The term file, the echo socket, the kernel's block and the commands of one host's primary. */
 final class MixedPrimaryEdges {
   private static final long MS = 1_000_000;
 
@@ -24,10 +26,16 @@ final class MixedPrimaryEdges {
   /** What the fence command does to a peer; it returns whether it has succeeded. */
   Predicate<String> fence = _ -> false;
 
+  /** The IPs whose packets the kernel drops. */
+  Set<ServiceIp> blocked = Set.of();
+
+  /** Whether the state folder outlasts a boot. */
+  boolean durable = true;
+
   private final int index;
   private final Cluster cluster;
   private final List<MixedHost> hosts;
-  private final Map<ServiceIp, Memory> disk = new HashMap<>();
+  private TermRecords disk = TermRecords.NONE;
   private final List<PrimaryReport> socket = new ArrayList<>();
   private PrimaryRequest.@Nullable Store unwritten;
   private boolean socketIsOpen;
@@ -42,14 +50,21 @@ final class MixedPrimaryEdges {
   /** Tells a new speaker what it must know before its first plan. */
   void start(SimNode node, SpeakerSettings file) {
     unwritten = null;
+    blocked = Set.of();
     socketIsOpen = false;
     socket.clear();
-    post(node, new PrimaryReport.Loaded(Map.copyOf(disk), false, 1_000L * index + ++starts));
+    post(node, new PrimaryReport.Loaded(disk, durable, 1_000L * index + ++starts));
     post(node, FilePlan.primaries(file));
   }
 
   void cutPower() {
-    disk.replaceAll((_, memory) -> memory.withToken(0));
+    Map<ServiceIp, Memory> memories = new HashMap<>(disk.memories());
+    memories.replaceAll((_, memory) -> memory.withToken(0));
+    disk = durable ? new TermRecords(disk.node(), memories, disk.services()) : TermRecords.NONE;
+  }
+
+  void wipe() {
+    disk = TermRecords.NONE;
   }
 
   void serve(SimNode node, PrimaryRequest request) {
@@ -66,7 +81,18 @@ final class MixedPrimaryEdges {
         echoes.forEach(this::send);
       }
       case PrimaryRequest.Block block ->
-          later(node, 1, () -> post(node, new PrimaryReport.Blocked(block.version())));
+          later(
+              node,
+              1,
+              () -> {
+                blocked = block.ips();
+                post(node, new PrimaryReport.Blocked(block.version()));
+              });
+      case PrimaryRequest.StandbyChange(long serial, String _, boolean ready) -> {
+        cluster.say(node.name + " runs onStandbyChange: " + (ready ? "ready" : "lost"));
+        later(node, 50, () -> post(node, new PrimaryReport.StandbyChangeEnded(serial, true)));
+      }
+      case PrimaryRequest.CancelStandbyChange _ -> {}
       case PrimaryRequest.Fence(String peer) -> {
         cluster.say(node.name + " fences " + peer);
         later(node, 800, () -> post(node, new PrimaryReport.FenceEnded(peer, fence.test(peer))));
@@ -80,8 +106,7 @@ final class MixedPrimaryEdges {
       later(node, 500, () -> write(node));
     } else if (store != null) {
       unwritten = null;
-      disk.clear();
-      disk.putAll(store.memories());
+      disk = store.records();
       post(node, new PrimaryReport.Stored(store.version()));
     }
   }

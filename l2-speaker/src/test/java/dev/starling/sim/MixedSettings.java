@@ -127,7 +127,7 @@ record MixedSettings(
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,
              prefer: %s, %s policy: %s, onClaim: [promote], onRelease: [demote],
              connections: {%s}, routes: [{to: 198.51.100.0/24, interface: eth0}],
-             onStateChange: [report],
+             onStateChange: [report], %s
              checks: [{tcp: 5432, timeout: %s, onFailure: %s}, %s {tcp: 5433, when: owner}]}
         """
             .formatted(
@@ -145,9 +145,10 @@ record MixedSettings(
                     : "failback: %s, promotes: %s,".formatted(failback, promotes),
                 unique ? "unique" : "available",
                 drains ? "drain: 1h" : "",
-                host.checksStandby ? "1s" : "7s",
+                host.databaseSettings,
+                host.checksQuickly ? "1s" : "7s",
                 excludes ? "exclude" : "demote",
-                host.checksStandby ? "{tcp: 5434, when: standby}," : "");
+                promotes && host.checksStandby ? "{tcp: 5434, when: standby}," : "");
     return Configs.extended(withOtherServices(text, host));
   }
 

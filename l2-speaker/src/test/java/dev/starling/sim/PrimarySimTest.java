@@ -67,25 +67,29 @@ class PrimarySimTest {
       post(asked, new PrimaryReport.MoveRequested("db", target.name, false));
     }
 
-    /** Gives each host a standby check for a while. It first passes on all but the primary. */
+    /**
+     * Gives each host a quick health check for a while, so that a standby soon counts as behind.
+     */
     void withStandbyChecks(Runnable steps) {
-      setStandbyChecks(true);
-      others().forEach(host -> setFollowing(host, true));
-      play("wait 1s");
+      edit(host -> host.checksQuickly = true);
       steps.run();
-      setStandbyChecks(false);
+      player.hosts.forEach(host -> setFollowing(host, true));
+      edit(host -> host.checksQuickly = false);
     }
 
-    private void setStandbyChecks(boolean exist) {
+    void edit(Consumer<MixedHost> change) {
       for (MixedHost host : player.hosts) {
-        host.checksStandby = exist;
+        change.accept(host);
         host.save();
       }
       play("wait 1s");
     }
 
     void setFollowing(MixedHost host, boolean follows) {
-      post(host, new PrimaryReport.StandbyChecked("db", follows));
+      host.follows = follows;
+      if (host.isAwake()) {
+        post(host, new PrimaryReport.StandbyChecked("db", follows));
+      }
     }
 
     void expectSuccessor() {

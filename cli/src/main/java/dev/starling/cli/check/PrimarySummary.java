@@ -79,6 +79,15 @@ record PrimarySummary(
           "services: %s: onClaim makes a primary, and nothing demotes the old one after a move; add onRelease, or set promotes: false if onClaim only notifies"
               .formatted(names(undemotable)));
     }
+    List<ServiceSettings> unchecked =
+        ownPrimaries().stream()
+            .filter(it -> it.replicated() && !it.takeover().checksStandby())
+            .toList();
+    if (!unchecked.isEmpty() && !config.peers().isEmpty()) {
+      warnings.add(
+          "services: %s: after a failover or a reboot, the standby is not promoted until you run 'starling rejoin'; add a check with when: standby, or set replicated: false if the hosts have no data of their own"
+              .formatted(names(unchecked)));
+    }
     return warnings;
   }
 

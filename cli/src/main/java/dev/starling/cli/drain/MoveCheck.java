@@ -97,7 +97,7 @@ final class MoveCheck {
           node.reported().partIn(service).isPresent()
               ? Optional.empty()
               : Optional.of(
-                  "%s reports no role in %s. It must be among the service's nodes, have onClaim in its file, and run release 0.5 or later."
+                  "%s reports no role in %s. It must be among the service's nodes, and have onClaim in its file."
                       .formatted(host, service));
     };
   }

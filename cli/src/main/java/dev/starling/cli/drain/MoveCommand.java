@@ -38,7 +38,7 @@ public final class MoveCommand implements Command {
     ControlOption.describe(spec);
   }
 
-  private static PositionalParamSpec name(int index, String label, String description) {
+  static PositionalParamSpec name(int index, String label, String description) {
     return PositionalParamSpec.builder()
         .paramLabel(label)
         .type(String.class)

@@ -15,10 +15,12 @@ import dev.starling.status.control.ControlReply;
 import dev.starling.status.control.ControlRequest;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code starling promote}: the operator's word that the missing nodes serve nothing. */
@@ -37,10 +39,16 @@ public final class PromoteCommand implements Command {
   @Override
   public void describe(CommandSpec spec) {
     spec.usageMessage()
-        .header("Let this node become the primary without a quorum.")
+        .header("Let this node become the primary without the missing nodes.")
         .description(
             "Needs root. First make sure that no missing node runs the application, or there are"
-                + " two primaries. Exit code 3: no node is missing, an IP still has no owner, or onClaim has not succeeded.");
+                + " two primaries. Exit code 3: the command is refused, an IP still has no owner, or onClaim has not succeeded.");
+    spec.addOption(
+        OptionSpec.builder("--force")
+            .description(
+                "Go on although the old primary's host still answers, or its onRelease has failed."
+                    + " First stop the application there.")
+            .build());
     DrainOptions.describeTimeout(spec);
     ControlOption.describe(spec);
   }
@@ -50,21 +58,17 @@ public final class PromoteCommand implements Command {
     var poller = new Poller(DrainOptions.timeout(arguments));
     ControlReply.Speaker speaker = ControlOption.send(arguments, ControlRequest.IDENTIFY, "");
     SpeakerClient client = DrainCommand.clientOf(speaker);
-    List<String> missing =
-        client.get("/api/cluster", ClusterStatus.class).nodes().stream()
-            .filter(node -> !node.member())
-            .map(ClusterStatus.Node::name)
-            .toList();
-    if (missing.isEmpty()) {
-      console
-          .out()
-          .println(
-              "Refused: no node is missing. To move a primary, run 'starling move SERVICE HOST'. To promote an unfit standby, run 'starling move --force SERVICE HOST'.");
+    boolean forced = DrainOptions.isForced(arguments);
+    var check = new PromoteCheck(client.get("/api/cluster", ClusterStatus.class));
+    Optional<String> refusal = check.refusal(forced);
+    if (refusal.isPresent()) {
+      console.out().println(Table.shown("Refused: " + refusal.get()));
       return SpeakerOption.BAD_FINDING;
     }
-    var _ = ControlOption.send(arguments, ControlRequest.PROMOTE, "");
-    String done = speaker.node() + " no longer waits for " + String.join(", ", missing) + ".";
-    console.out().println(Table.shown(done));
+    var _ =
+        ControlOption.send(arguments, ControlRequest.PROMOTE, forced ? ControlRequest.FORCED : "");
+    String done = speaker.node() + " no longer waits for " + String.join(", ", check.awaited());
+    console.out().println(Table.shown(done + "."));
     List<Announcers> ips = awaitOwners(client, speaker.node());
     long owned = ips.stream().filter(ip -> ip.owner().equals(speaker.node())).count();
     long silent = ips.stream().filter(Announcers::problem).count();

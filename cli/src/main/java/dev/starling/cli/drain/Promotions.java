@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What the members' reports say about promotions. A host answers for an IP before its {@code
- * onClaim} has ended, so the owner of an IP does not tell whether the service has a primary.
+ * What the members' reports say about promotions. A host owns an IP before its {@code onClaim} has
+ * ended, so the owner of an IP does not tell whether the service has a primary.
  */
 record Promotions(ClusterStatus cluster) {
   /** A problem, and the node that reports it. */
@@ -40,7 +40,6 @@ record Promotions(ClusterStatus cluster) {
     if (new NodeState(node).lacksReport()) {
       return Optional.of(owner + " does not report its role in " + service);
     }
-    // For 0.4 members: they report no roles, so owning the IP has to do.
     return node.reported()
         .partIn(service)
         .filter(part -> !part.role().equals(ServicePrimary.PRIMARY))

@@ -58,10 +58,11 @@ class PrimaryCommandsTest {
   private static final class Host {
     final String name;
 
-    /** Empty for a speaker of release 0.4. */
+    /** Empty for a host whose settings lack the service. */
     volatile String role;
 
     volatile String unfit = "";
+    volatile List<String> answering = List.of();
     volatile String exclusion = "";
     volatile boolean member = true;
     volatile boolean drained;
@@ -271,6 +272,52 @@ class PrimaryCommandsTest {
     return PromoteCommand.roles(now, List.copyOf(Announcers.all(client(), "n2").values()));
   }
 
+  @Test
+  void promoteRefusesWhileTheOldPrimaryMayRunUnlessItIsForced() {
+    assertThat(promoteCheck().refusal(true)).get().asString().contains("no node is missing");
+
+    n1.role = "standby";
+    n2.role = "undemoted";
+    assertThat(promoteCheck().refusal(false)).get().asString().contains("failed on n2", "--force");
+    assertThat(promoteCheck().refusal(true)).isEmpty();
+
+    n2.role = "";
+    n2.member = false;
+    assertThat(promoteCheck().refusal(false)).isEmpty();
+    n1.answering = List.of("n2");
+    assertThat(promoteCheck().refusal(false)).get().asString().contains("n2 still answers");
+    assertThat(promoteCheck().refusal(true)).isEmpty();
+    assertThat(promoteCheck().awaited()).containsExactly("n2");
+  }
+
+  private PromoteCheck promoteCheck() {
+    return new PromoteCheck(client().get("/api/cluster", ClusterStatus.class));
+  }
+
+  @Test
+  void rejoinNeedsAnotherHostAsThePrimaryAndWaitsUntilThisOneIsFit() {
+    assertThat(rejoin("dv", () -> {})).isEqualTo(3);
+    assertThat(out.toString()).contains("knows no service 'dv'", "similar names: db");
+    assertThat(rejoin("db", () -> {})).isEqualTo(3);
+    assertThat(out.toString()).contains("n1 is the primary of db. Run the command on the standby");
+    n1.role = "standby";
+    n1.unfit = "it may lack writes";
+    assertThat(rejoin("db", () -> {})).isEqualTo(3);
+    assertThat(out.toString()).contains("db has no primary");
+    assertThat(requests).hasValue(0);
+
+    n2.role = "primary";
+    assertThat(rejoin("db", () -> {})).isEqualTo(3);
+    assertThat(out.toString()).contains("n1 is no fit standby of db", "it may lack writes");
+    assertThat(rejoin("db", () -> n1.unfit = "")).isZero();
+    assertThat(out.toString()).isEqualTo("n1 is a fit standby of db.\n");
+  }
+
+  private int rejoin(String service, Runnable change) {
+    return new RejoinProcedure(client(), service, new Poller(Duration.ZERO, Duration.ZERO))
+        .run(counted(change), console());
+  }
+
   private void handOver() {
     owner = "n2";
     n1.role = "standby";
@@ -355,7 +402,7 @@ class PrimaryCommandsTest {
     Map<String, PrimaryStatus> parts = new LinkedHashMap<>();
     List<Object> nodes = new ArrayList<>();
     for (Host host : List.of(n1, n2)) {
-      var part = new PrimaryStatus("db", host.role, 1, "n1", host.unfit);
+      var part = new PrimaryStatus("db", host.role, 1, "n1", host.unfit, host.answering);
       Map<String, Object> report = new HashMap<>();
       report.put("state", host.drained ? "DRAINING" : "ACTIVE");
       report.put("problems", host.problems);

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param servedByAll whether all nodes serve its IPs at once, and not only the owner
  * @param probePorts null if the file names none
  * @param promotes whether its {@code onClaim} makes a primary
+ * @param replicated whether it has a primary, and each host has its own copy of the data
  * @param features what the optional features have read in it
  */
 public record ServiceSettings(
@@ -55,6 +56,7 @@ public record ServiceSettings(
     boolean servedByAll,
     @Nullable List<Integer> probePorts,
     boolean promotes,
+    boolean replicated,
     Duration takeoverDelay,
     FeatureValues features) {
   /** Copies the collections. */
@@ -74,6 +76,8 @@ public record ServiceSettings(
     return new Takeover(
         takeoverDelay.toNanos(),
         promotes,
+        replicated,
+        hooks.onStandbyChange() != null,
         checks.stream().anyMatch(Check::standby),
         promotes ? checkLagNanos() : 0);
   }
@@ -141,6 +145,7 @@ public record ServiceSettings(
         servedByAll,
         probePorts,
         promotes,
+        replicated,
         takeoverDelay,
         features);
   }

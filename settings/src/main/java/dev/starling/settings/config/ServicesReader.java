@@ -17,6 +17,7 @@ import dev.starling.settings.config.health.TakeoverReader;
 import dev.starling.settings.config.yaml.Faults;
 import dev.starling.settings.config.yaml.YamlNode;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -119,7 +120,12 @@ final class ServicesReader {
         Objects.requireNonNullElse(
             section.get(Settings.SERVICE_TOGETHER).flag(), promotes && ips.all.size() > 1);
     Preference preference = PreferenceReader.read(prefer, failback, knownNodes, nodes);
-    List<Check> tests = checks.read(section, name, announce.hasOwner(), promotes);
+    boolean replicated = TakeoverReader.readReplicated(section, promotes);
+    Duration delay = TakeoverReader.delay(section, promotes, fenced);
+    List<Check> tests =
+        checks.read(
+            section, name, announce.hasOwner(), promotes, replicated ? delay : Duration.ZERO);
+    TakeoverReader.checkStandbys(section, promotes, replicated, tests);
     var kept = connections(draft, announce, DrainObstacle.of(unique, address, promotes, hooks));
     features.forEach(feature -> feature.read(draft, address));
     var service =
@@ -142,7 +148,8 @@ final class ServicesReader {
             draft.sharedServing() != null,
             PortsReader.probePorts(section.get(Settings.SERVICE_PROBE_PORTS)),
             promotes,
-            TakeoverReader.delay(section, promotes, fenced),
+            replicated,
+            delay,
             draft.features());
     checkConflicts(section, service);
     return service;

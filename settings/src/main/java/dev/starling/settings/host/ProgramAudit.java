@@ -92,6 +92,10 @@ public final class ProgramAudit {
       if (onStateChange != null) {
         programs.putIfAbsent(onStateChange, path + "onStateChange");
       }
+      Program onStandbyChange = service.hooks().onStandbyChange();
+      if (onStandbyChange != null) {
+        programs.putIfAbsent(onStandbyChange, path + "onStandbyChange");
+      }
       service.hooks().ofFeatures().forEach((name, it) -> programs.putIfAbsent(it, path + name));
     }
     Fence fence = config.fence();

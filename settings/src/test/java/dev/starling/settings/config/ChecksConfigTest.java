@@ -161,6 +161,7 @@ class ChecksConfigTest {
                 new Program(claim, "postgres:adm"),
                 new Program(List.of("/etc/starling/demote"), "postgres:adm"),
                 new Program(List.of("/etc/starling/report"), "postgres:adm"),
+                null,
                 Collections.emptySortedMap(),
                 Duration.ofMinutes(1),
                 "/etc/starling/webhook"));

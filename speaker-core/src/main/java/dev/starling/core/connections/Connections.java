@@ -374,6 +374,13 @@ public final class Connections implements RoutinePart, FieldSource {
     memory.takeChange(report).forEach(out::send);
   }
 
+  /** Sets the IPs that no client can reach here yet, so that a prompt would have no effect. */
+  public void withhold(Set<ServiceIp> unserved, long nowNanos) {
+    if (resets.withhold(unserved) && used) {
+      updateBy(nowNanos);
+    }
+  }
+
   /** Takes the routes that this step proposes; the next step follows them. */
   public void routed(List<BgpStatus.Route> next, long nowNanos) {
     routes = next;

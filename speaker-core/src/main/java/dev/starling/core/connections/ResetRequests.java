@@ -43,6 +43,7 @@ final class ResetRequests {
   private final WakerChoice wakers;
   private final Departures departures;
   private Map<MemberId, Set<ServiceIp>> replicas = Map.of();
+  private Set<ServiceIp> unserved = Set.of();
 
   ResetRequests(StepContext step, RingState ring, OwnHoldings own, WakerChoice wakers) {
     this.step = step;
@@ -67,6 +68,13 @@ final class ResetRequests {
       out.send(new Effect.AskKernel(new KernelRequest.Replicate(next)));
     }
     return own.isReady() ? wake(ips, elected, routes, nowNanos, out) : Instants.NEVER;
+  }
+
+  /** Sets the IPs that this node does not answer for yet, and returns whether that is a change. */
+  boolean withhold(Set<ServiceIp> ips) {
+    boolean changed = !ips.equals(unserved);
+    unserved = ips;
+    return changed;
   }
 
   private boolean holds(KeptIp ip) {
@@ -115,6 +123,7 @@ final class ResetRequests {
         ips.stream()
             .map(KeptIp::ip)
             .filter(ip -> own.serving().contains(ip) && !host.reset.contains(ip))
+            .filter(ip -> !unserved.contains(ip))
             .collect(Collectors.toSet());
     if (host.reset.addAll(due)) {
       boolean shared = routes.stream().anyMatch(route -> due.contains(route.ip()));
@@ -145,7 +154,8 @@ final class ResetRequests {
       if (holds(ip)) {
         hosts.add(node);
       }
-      boolean reachable = step.hasLease() && (owner != null || !hasElection);
+      boolean promoting = node.equals(owner) && unserved.contains(ip.ip());
+      boolean reachable = step.hasLease() && (owner != null || !hasElection) && !promoting;
       boolean served = own.serving().contains(ip.ip());
       places.put(ip.ip(), new Departures.Place(hosts, reachable, served, ip.managed()));
     }

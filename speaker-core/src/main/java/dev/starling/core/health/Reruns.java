@@ -53,7 +53,8 @@ public final class Reruns<K> {
   /** Returns the longest time that a verdict takes to follow a change of the checked server. */
   public static long lagNanos(Thresholds thresholds, Duration interval, Duration timeout) {
     long runs = Math.max(thresholds.rise(), thresholds.fall());
-    return timeout.toNanos() + runs * Math.max(interval.toNanos(), timeout.toNanos());
+    long slowNanos = runs * Math.max(interval.toNanos(), timeout.toNanos());
+    return timeout.toNanos() + Math.max(slowNanos, thresholds.fallWhenDown() * interval.toNanos());
   }
 
   /** Opens a request for the checks of its service, and returns those that should run at once. */

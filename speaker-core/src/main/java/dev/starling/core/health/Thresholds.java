@@ -10,4 +10,12 @@ package dev.starling.core.health;
 public record Thresholds(int rise, int fall, int fallWhenDown) {
   /** A busy host causes timeouts, but no refused connection: only the former need repeating. */
   public static final Thresholds DEFAULT = new Thresholds(2, 3, 1);
+
+  /**
+   * Returns the thresholds for a run that has outlasted its interval. A primary's {@code
+   * fallWhenDown} stands for a time, which a few slow runs have used up already.
+   */
+  public Thresholds ofSlowRun() {
+    return new Thresholds(rise, fall, Math.min(fall, fallWhenDown));
+  }
 }

@@ -1,6 +1,7 @@
 package dev.starling.core.ownership;
 
 import dev.starling.election.ServiceIp;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -17,4 +18,7 @@ public interface Advertiser extends ElectionPart {
    * its lease, its right to answer.
    */
   Predicate<ServiceIp> advertised();
+
+  /** Sets the IPs that this part must not advertise yet, although this node may own them. */
+  void keepSilent(Set<ServiceIp> ips);
 }

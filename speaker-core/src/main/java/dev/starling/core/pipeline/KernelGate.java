@@ -13,13 +13,15 @@ import java.util.Set;
 /**
  * Delays a step's effects until the kernel is ready. A claim waits for its forwarding rule, then
  * for its address. Messages to peers and new routes wait with it. A release or a withdrawal never
- * waits.
+ * waits. The IPs of a primary also wait until its {@code onClaim} has succeeded.
  */
 record KernelGate(Parts parts) {
   /** Tells the advertisers which of the owned IPs must wait for a forwarding rule or an address. */
   void withhold(Assignment assignment, ElectionInputs inputs, long nowNanos, StepEffects out) {
     Connections connections = parts.connections;
     connections.isolate(parts.local.isolation().isCutOff());
+    Set<ServiceIp> unserved = parts.primaries.unserved();
+    connections.withhold(unserved, nowNanos);
     boolean stopping = parts.local.drain().isLeaving();
     Set<ServiceIp> awaitingRules =
         connections.elected(assignment, inputs.facts(), stopping, nowNanos, out);
@@ -27,6 +29,7 @@ record KernelGate(Parts parts) {
     Set<ServiceIp> awaitingAddresses = parts.addresses.elected(assignment, awaitingRules);
     parts.l2.withhold(awaitingAddresses, awaitingRules);
     parts.bgp.withhold(connections.unjoined(), parts.probes.unproven());
+    parts.advertisers.forEach(it -> it.keepSilent(unserved));
   }
 
   /** Returns the IPs whose traffic this node gets beside their owner. */

@@ -120,7 +120,7 @@ final class Parts {
             stalls::stalledNodes);
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
     primaries = new Primaries(step, local, surroundings());
-    delays = new TakeoverDelays(step, members, table, primaries::heldIps);
+    delays = new TakeoverDelays(step, members, table);
     var rules = newRules();
     ownership =
         new OwnershipReconciler(

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** The commands of a service with a primary follow the core's orders, and report each result. */
 class PrimaryOrdersTest {
-  private static final Takeover PROMOTES = new Takeover(3_000_000_000L, true, false, 0);
+  private static final Takeover PROMOTES =
+      new Takeover(3_000_000_000L, true, true, false, false, 0);
   private static final Order PROMOTE = Order.promotion(1, "start", "");
   private static final Order DEMOTE = Order.demotion(2, "silent", "", /* urgent= */ true);
 

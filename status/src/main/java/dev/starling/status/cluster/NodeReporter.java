@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeReporter {
   private static final int LIST_MAX = 8;
   private static final int POOLS_MAX = 64;
+  private static final int ANSWERING_MAX = 2;
   private static final int ROLES_MAX = 64;
   private static final int TENURES_MAX = 64;
   private static final int TEXT_MAX = 400;
@@ -224,7 +225,13 @@ public final class NodeReporter {
   }
 
   private static PrimaryStatus primary(PrimaryStatus own) {
-    return new PrimaryStatus(own.service(), own.role(), own.term(), own.holder(), cut(own.unfit()));
+    return new PrimaryStatus(
+        own.service(),
+        own.role(),
+        own.term(),
+        own.holder(),
+        cut(own.unfit()),
+        own.answering().stream().limit(ANSWERING_MAX).toList());
   }
 
   private static List<String> down(NodeStatus status) {

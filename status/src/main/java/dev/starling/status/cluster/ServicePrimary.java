@@ -22,6 +22,9 @@ public record ServicePrimary(
   /** The role of a host whose {@code onClaim} has succeeded. */
   public static final String PRIMARY = "primary";
 
+  /** The role of a host whose {@code onRelease} has failed. */
+  public static final String UNDEMOTED = "undemoted";
+
   /**
    * A member that is not the primary.
    *

@@ -20,11 +20,17 @@ public enum ControlRequest {
    * PauseArgument} with the time that has gone by since then.
    */
   RESUME("resume"),
+  /** With {@link #FORCED} it also vouches for the members whose demotion has failed. */
   PROMOTE("promote"),
+  /** Takes the name of a service. */
+  REJOIN("rejoin"),
   /** Takes a {@link MoveArgument}. */
   MOVE("move"),
   DRAIN("drain"),
   UNDRAIN("undrain");
+
+  /** The argument of {@link #PROMOTE}. */
+  public static final String FORCED = "forced";
 
   /** The reason of the drain in the status. */
   public static final String REASON = "starling drain";
@@ -50,7 +56,7 @@ public enum ControlRequest {
   }
 
   private boolean hasArgument() {
-    return this == PAUSE || this == RESUME || this == MOVE;
+    return this == PAUSE || this == RESUME || this == MOVE || this == PROMOTE || this == REJOIN;
   }
 
   /** Returns the folder that {@code environment} names, or else the default. */

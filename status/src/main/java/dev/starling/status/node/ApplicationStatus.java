@@ -25,6 +25,9 @@ public record ApplicationStatus(
   /** The command that reports each change of state. */
   public static final String ON_STATE_CHANGE = "onStateChange";
 
+  /** The command that tells a primary's application whether it is the only copy. */
+  public static final String ON_STANDBY_CHANGE = "onStandbyChange";
+
   /** The results of a role check. */
   public static final String PRIMARY = "primary";
 
@@ -39,7 +42,7 @@ public record ApplicationStatus(
   public static final String WEBHOOK = "webhook";
 
   /** The commands that only report, and give the application no role. */
-  public static final List<String> REPORTS = List.of(ON_STATE_CHANGE, WEBHOOK);
+  public static final List<String> REPORTS = List.of(ON_STATE_CHANGE, ON_STANDBY_CHANGE, WEBHOOK);
 
   /** The status of a speaker that has neither. */
   public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
@@ -117,6 +120,7 @@ public record ApplicationStatus(
                 switch (failed.command()) {
                   case WEBHOOK -> "a message may not have arrived";
                   case ON_STATE_CHANGE -> "a change of state may have had no effect";
+                  case ON_STANDBY_CHANGE -> "commits may wait, or the standby stays unfit";
                   default -> "the application may be in the wrong role";
                 }),
         "`starling status` on that node shows the error. Correct it; "

@@ -51,8 +51,8 @@ class PrimaryVerdictTest {
 
   @Test
   void theRolesAreJoinedWithoutAMemberThatReportsNone() {
-    reports("n1", new PrimaryStatus("db", "standby", 3, "n1", "it lags"));
-    reports("n2", new PrimaryStatus("db", "primary", 4, "n2", ""));
+    reports("n1", new PrimaryStatus("db", "standby", 3, "n1", "it lags", List.of()));
+    reports("n2", new PrimaryStatus("db", "primary", 4, "n2", "", List.of()));
 
     assertThat(cluster.cluster().primaries())
         .containsExactly(
@@ -62,8 +62,8 @@ class PrimaryVerdictTest {
 
   @Test
   void ofTwoReportsThatSayPrimaryTheLaterTermCounts() {
-    reports("n1", new PrimaryStatus("db", "primary", 3, "n1", ""));
-    reports("n2", new PrimaryStatus("db", "primary", 4, "n2", ""));
+    reports("n1", new PrimaryStatus("db", "primary", 3, "n1", "", List.of()));
+    reports("n2", new PrimaryStatus("db", "primary", 4, "n2", "", List.of()));
 
     assertThat(cluster.cluster().primaryOf("db")).map(ServicePrimary::primary).contains("n2");
   }

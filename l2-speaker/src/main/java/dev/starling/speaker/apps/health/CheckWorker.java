@@ -6,6 +6,7 @@ import dev.starling.core.health.ExpectedRole;
 import dev.starling.core.health.OwnerCheck;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.RunHistory;
+import dev.starling.core.health.Thresholds;
 import dev.starling.core.step.time.Instants;
 import dev.starling.settings.config.health.Check;
 import java.util.concurrent.Future;
@@ -162,7 +163,9 @@ final class CheckWorker {
     long start = System.nanoTime();
     CheckResult result = runOnce(running);
     long now = System.nanoTime();
-    RunHistory next = history.after(result, test.thresholds(), start, now);
+    boolean slow = now - start > test.interval().toNanos();
+    Thresholds thresholds = slow ? test.thresholds().ofSlowRun() : test.thresholds();
+    RunHistory next = history.after(result, thresholds, start, now);
     CheckState after = state.after(result, next.verdict(), start, now);
     synchronized (lock) {
       history = next;

@@ -9,6 +9,7 @@ import dev.starling.settings.config.health.Program;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.exec.Launcher;
 import dev.starling.speaker.apps.exec.Shortage;
+import dev.starling.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -45,12 +46,21 @@ public record Invocation(
   private static final int IPS_MAX = 3_000;
 
   boolean isClaim() {
-    return change == null && run.change().owned();
+    return command.equals(ON_CLAIM);
+  }
+
+  private String event() {
+    return switch (command) {
+      case ON_CLAIM -> "claim";
+      case ON_RELEASE -> "release";
+      case ApplicationStatus.ON_STANDBY_CHANGE -> "standby";
+      default -> "state";
+    };
   }
 
   Map<String, String> environment() {
     Map<String, String> variables = new HashMap<>();
-    variables.put("STARLING_EVENT", change != null ? "state" : isClaim() ? "claim" : "release");
+    variables.put("STARLING_EVENT", event());
     variables.put("STARLING_STATE", state.vrrpWord());
     variables.put("STARLING_NODE", node);
     variables.put("STARLING_SERVICE", service);
@@ -98,8 +108,8 @@ public record Invocation(
     try {
       exit = launch(wanted);
     } catch (InterruptedException _) {
-      if (change != null && !wanted.getAsBoolean()) {
-        LOG.info("{} of service {} was killed for onClaim or a restart", command, service);
+      if (ApplicationStatus.REPORTS.contains(command) && !wanted.getAsBoolean()) {
+        LOG.info("{} of service {} was killed for a change of role or a restart", command, service);
         return new Exit(Exit.Kind.WITHDRAWN, "outdated");
       }
       exit = new Exit(Exit.Kind.ABORTED, "killed, because the speaker stops");
@@ -113,7 +123,7 @@ public record Invocation(
     long now = System.nanoTime();
     long tookMillis = (now - start) / 1_000_000;
     boolean good = exit.kind() == Exit.Kind.SUCCESS;
-    // Meaning (commands 2, "failed"): The service's `onClaim`, `onRelease` or `onStateChange` has
+    // Meaning (commands 2, "failed"): The service's `onClaim`, `onRelease` or another command has
     // failed or timed out. The brackets say why it ran. If the service has a primary, a failed
     // `onClaim` leaves it without one, and a failed `onRelease` blocks the promotion of another
     // host. Otherwise the IPs are not affected.

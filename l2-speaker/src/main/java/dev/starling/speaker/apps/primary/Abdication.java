@@ -4,6 +4,7 @@ import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
+import dev.starling.core.absence.primary.edge.TermRecords;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.files.BackgroundWriter;
@@ -102,7 +103,8 @@ public final class Abdication implements OwedReleases.Primaries {
     Files.deleteIfExists(folder.resolve("restart-" + cluster));
     Map<ServiceIp, Memory> next = new HashMap<>(content.memories());
     next.replaceAll((ip, memory) -> ips.contains(ip) ? memory.withToken(0) : memory);
-    file.write(new TermFile.Content(next, content.peers()));
+    var records = new TermRecords(content.records().node(), next, content.records().services());
+    file.write(new TermFile.Content(records, content.peers()));
 
     List<Echo> notices = new ArrayList<>();
     content

@@ -6,6 +6,7 @@ import dev.starling.core.absence.primary.edge.PrimaryRequest;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.plan.FilePlan;
 import dev.starling.speaker.apps.hooks.FenceRunner;
+import dev.starling.speaker.apps.hooks.StandbyChangeRunner;
 import dev.starling.speaker.serve.control.Control;
 import dev.starling.status.control.ControlRequest;
 import dev.starling.status.node.ApplicationStatus;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Serves the core's requests for the services that have a primary. Without a request it opens no
@@ -22,6 +24,7 @@ public final class PrimaryEdges {
   private final Consumer<PrimaryReport> core;
   private final TermStore terms;
   private final FenceRunner fence;
+  private final StandbyChangeRunner standbyChanges;
   private final BlockKeeper blocks;
   private final PeerEchoes echoes = new PeerEchoes();
 
@@ -40,7 +43,8 @@ public final class PrimaryEdges {
             core);
     fence = new FenceRunner(config, core);
     blocks = new BlockKeeper(config.cluster(), core);
-    terms.load();
+    standbyChanges = new StandbyChangeRunner(config.node(), core);
+    terms.load(/* durable= */ !state.isEmpty());
   }
 
   /** Applies settings, and posts them. Call it before their plan is posted. */
@@ -48,6 +52,7 @@ public final class PrimaryEdges {
     PrimaryReport.Configured configured = FilePlan.primaries(config);
     terms.setPeers(configured.peers().values().stream().distinct().sorted().toList());
     fence.configure(config);
+    standbyChanges.configure(config);
     core.accept(configured);
   }
 
@@ -66,19 +71,22 @@ public final class PrimaryEdges {
         echoes.send(toSend);
       }
       case PrimaryRequest.Block block -> blocks.block(block);
+      case PrimaryRequest.StandbyChange change -> standbyChanges.start(change);
+      case PrimaryRequest.CancelStandbyChange(long serial) -> standbyChanges.cancel(serial);
       case PrimaryRequest.Fence(String node) -> fence.start(node);
     }
   }
 
-  /** Returns the fence command, if there is one. */
+  /** Returns the fence command and each {@code onStandbyChange}. */
   public List<ApplicationStatus.Command> commands() {
-    return fence.status();
+    return Stream.concat(standbyChanges.status().stream(), fence.status().stream()).toList();
   }
 
-  /** Kills a fence command, and waits at most a second for the last write. */
+  /** Kills its commands, and waits at most a second for the last write. */
   public void close() throws InterruptedException {
     echoes.close();
     fence.stop();
+    standbyChanges.stop();
     blocks.close();
     terms.close();
   }

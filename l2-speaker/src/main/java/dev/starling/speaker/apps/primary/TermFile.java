@@ -1,5 +1,6 @@
 package dev.starling.speaker.apps.primary;
 
+import dev.starling.core.absence.primary.edge.TermRecords;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.absence.primary.protocol.Term;
 import dev.starling.election.ServiceIp;
@@ -31,14 +32,27 @@ final class TermFile {
    *
    * @param peers the addresses to which a host without a speaker confirms a demotion
    */
-  record Content(Map<ServiceIp, Memory> memories, List<ServiceIp> peers) {
-    static final Content NONE = new Content(Map.of(), List.of());
+  record Content(TermRecords records, List<ServiceIp> peers) {
+    static final Content NONE = new Content(TermRecords.NONE, List.of());
+
+    Map<ServiceIp, Memory> memories() {
+      return records.memories();
+    }
   }
 
-  /** The file's format. */
-  record Stored(int version, String boot, List<String> peers, List<Entry> terms) {}
+  /**
+   * The file's format. Release 0.5 ignores and drops {@code node}, {@code service} and {@code
+   * pending}, so each has a meaning when it is absent.
+   */
+  record Stored(int version, String boot, String node, List<String> peers, List<Entry> terms) {}
 
-  /** The {@link Memory} of one IP, in names that a change of the core leaves alone. */
+  /**
+   * The {@link Memory} of one IP, in names that a change of the core leaves alone.
+   *
+   * @param service a hash of the service's name, or 0
+   * @param pending whether the host has a token, but {@code onClaim} has not succeeded or a
+   *     demotion has begun
+   */
   record Entry(
       String ip,
       long promised,
@@ -47,7 +61,9 @@ final class TermFile {
       String servedBy,
       long copy,
       boolean sole,
-      long token) {}
+      long token,
+      int service,
+      boolean pending) {}
 
   TermFile(Path path, Path bootId) {
     this.path = path;
@@ -82,21 +98,32 @@ final class TermFile {
       throw new IOException("it has the unknown version " + stored.version());
     }
     Map<ServiceIp, Memory> memories = new TreeMap<>();
+    Map<ServiceIp, Integer> services = new TreeMap<>();
     for (Entry entry : stored.terms()) {
+      long token = stored.boot().equals(boot) ? entry.token() : 0;
       memories.put(
           ip(entry.ip()),
           new Memory(
-              new Term(entry.promised(), entry.promisedTo()),
-              new Term(entry.served(), entry.servedBy()),
+              term(entry.promised(), entry.promisedTo()),
+              term(entry.served(), entry.servedBy()),
               entry.copy(),
               entry.sole(),
-              stored.boot().equals(boot) ? entry.token() : 0));
+              token,
+              token != 0 && !entry.pending()));
+      if (entry.service() != 0) {
+        services.put(ip(entry.ip()), entry.service());
+      }
     }
     List<ServiceIp> peers = new ArrayList<>();
     for (String peer : stored.peers()) {
       peers.add(ip(peer));
     }
-    return new Content(memories, peers);
+    return new Content(new TermRecords(stored.node(), memories, services), peers);
+  }
+
+  /** A term without a number names no host. */
+  private static Term term(long number, String holder) {
+    return number == 0 ? Term.NONE : new Term(number, holder);
   }
 
   private static ServiceIp ip(String text) throws IOException {
@@ -110,12 +137,14 @@ final class TermFile {
   /** Returns when the content is on the disk. */
   void write(Content content) throws IOException {
     List<Entry> terms = new ArrayList<>();
-    new TreeMap<>(content.memories()).forEach((ip, memory) -> terms.add(entry(ip, memory)));
+    TermRecords records = content.records();
+    new TreeMap<>(records.memories())
+        .forEach((ip, it) -> terms.add(entry(ip, it, records.services().getOrDefault(ip, 0))));
     List<String> peers = content.peers().stream().map(ServiceIp::text).toList();
-    slots.write(Json.bytes(new Stored(VERSION, boot(), peers, terms)));
+    slots.write(Json.bytes(new Stored(VERSION, boot(), records.node(), peers, terms)));
   }
 
-  private static Entry entry(ServiceIp ip, Memory memory) {
+  private static Entry entry(ServiceIp ip, Memory memory, int service) {
     return new Entry(
         ip.text(),
         memory.promised().number(),
@@ -124,7 +153,9 @@ final class TermFile {
         memory.served().holder(),
         memory.copy(),
         memory.sole(),
-        memory.token());
+        memory.token(),
+        service,
+        memory.token() != 0 && !memory.serving());
   }
 
   private String boot() throws IOException {

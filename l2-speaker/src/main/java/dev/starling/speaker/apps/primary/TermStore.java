@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,15 +44,17 @@ final class TermStore {
             : new BackgroundWriter<>("the terms", file.path(), update -> write(file, update));
   }
 
-  /** Posts what the file holds. */
-  void load() {
+  /**
+   * Posts what the file holds. A file that cannot be read counts as none, which proves nothing.
+   *
+   * @param durable whether its folder outlasts a boot
+   */
+  void load(boolean durable) {
     TermFile.Content content = TermFile.Content.NONE;
-    boolean damaged = false;
     if (file != null) {
       try {
         content = file.read();
       } catch (IOException e) {
-        damaged = true;
         // Meaning (primary): The file in which this host records each promotion (the terms) is
         // damaged or unreadable. The host cannot tell whether its data is current, so its promotion
         // may be blocked.
@@ -66,7 +67,7 @@ final class TermStore {
       }
     }
     core.accept(
-        new PrimaryReport.Loaded(content.memories(), damaged, new SecureRandom().nextLong()));
+        new PrimaryReport.Loaded(content.records(), durable, new SecureRandom().nextLong()));
   }
 
   /** Allows writes. A second speaker that is started by mistake never gets this far. */
@@ -87,14 +88,14 @@ final class TermStore {
     if (writer == null) {
       core.accept(new PrimaryReport.Stored(request.version()));
     } else {
-      latest = new PrimaryRequest.Store(request.version(), Map.copyOf(request.memories()));
+      latest = request;
       handOver();
     }
   }
 
   private void handOver() {
     if (begun && latest != null && writer != null) {
-      writer.store(new Update(latest.version(), new TermFile.Content(latest.memories(), peers)));
+      writer.store(new Update(latest.version(), new TermFile.Content(latest.records(), peers)));
     }
   }
 

@@ -175,7 +175,8 @@ public final class Control implements AutoCloseable {
       return switch (call.request()) {
         case IDENTIFY -> new ControlReply(speaker(), "");
         case DETAILS -> new ControlReply(speaker(), "", details.get(), "", null);
-        case PROMOTE -> promote();
+        case PROMOTE -> promote(call.argument());
+        case REJOIN -> rejoin(call.argument());
         case MOVE -> move(call.argument());
         case DRAIN -> setDrain(true, stored);
         case UNDRAIN -> setDrain(false, stored);
@@ -204,13 +205,25 @@ public final class Control implements AutoCloseable {
     return new ControlReply(speaker(), "");
   }
 
-  private ControlReply promote() {
+  private ControlReply rejoin(String service) {
+    if (service.isEmpty() || service.chars().anyMatch(Character::isISOControl)) {
+      return new ControlReply(null, "the request names no service");
+    }
+    LOG.info("'starling rejoin' was run for {}", service);
+    core.accept(new Event.PrimaryReported(new PrimaryReport.RejoinRequested(service)));
+    return new ControlReply(speaker(), "");
+  }
+
+  private ControlReply promote(String argument) {
     // Meaning (primary 2): An operator has told this node that the missing nodes are switched off.
     // It may now become the primary without a quorum.
     // Remedy: Make sure that none of the missing nodes runs the application, or two hosts will
     // accept writes.
     LOG.warn("'starling promote' was run");
     core.accept(new Event.MissingNodesDismissed());
+    if (argument.equals(ControlRequest.FORCED)) {
+      core.accept(new Event.PrimaryReported(new PrimaryReport.StopConfirmed()));
+    }
     return new ControlReply(speaker(), "");
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
+import dev.starling.core.absence.primary.edge.TermRecords;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.absence.primary.protocol.Term;
 import dev.starling.election.ServiceIp;
@@ -25,7 +26,7 @@ class AbdicationTest {
   private static final ServiceIp OTHER = ServiceIp.of("192.0.2.101");
   private static final ServiceIp PEER = ServiceIp.of("192.0.2.2");
   private static final Term TERM = new Term(7, "n1");
-  private static final Memory PRIMARY = new Memory(TERM, TERM, 7, /* sole= */ false, 42);
+  private static final Memory PRIMARY = new Memory(TERM, TERM, 7, /* sole= */ false, 42, true);
 
   private final Set<ServiceIp> removed = new HashSet<>();
   private final List<Echo> told = new ArrayList<>();
@@ -81,7 +82,7 @@ class AbdicationTest {
 
   @Test
   void aSolePrimaryIsDemotedWithoutANotice() throws IOException {
-    var sole = new Memory(TERM, TERM, 7, /* sole= */ true, 42);
+    var sole = new Memory(TERM, TERM, 7, /* sole= */ true, 42, true);
     store(sole);
 
     abdication().abdicate(Set.of(IP), Set.of(IP));
@@ -116,7 +117,11 @@ class AbdicationTest {
   }
 
   private void store(Memory memory) throws IOException {
-    file().write(new TermFile.Content(Map.of(IP, memory, OTHER, PRIMARY), List.of(PEER)));
+    file()
+        .write(
+            new TermFile.Content(
+                new TermRecords("n1", Map.of(IP, memory, OTHER, PRIMARY), Map.of()),
+                List.of(PEER)));
   }
 
   private Map<ServiceIp, Memory> stored() {

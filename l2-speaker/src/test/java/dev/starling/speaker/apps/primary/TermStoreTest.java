@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
+import dev.starling.core.absence.primary.edge.TermRecords;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.absence.primary.protocol.Term;
 import dev.starling.election.ServiceIp;
@@ -27,8 +28,10 @@ class TermStoreTest {
   private static final ServiceIp IP = ServiceIp.of("192.0.2.100");
   private static final ServiceIp PEER = ServiceIp.of("192.0.2.2");
   private static final Memory MEMORY =
-      new Memory(new Term(7, "n2"), new Term(6, "n1"), 5, true, -9_007_199_254_740_993L);
-  private static final PrimaryRequest.Store STORE = new PrimaryRequest.Store(3, Map.of(IP, MEMORY));
+      new Memory(new Term(7, "n2"), new Term(6, "n1"), 5, true, -9_007_199_254_740_993L, true);
+  private static final TermRecords RECORDS =
+      new TermRecords("n1", Map.of(IP, MEMORY), Map.of(IP, -17));
+  private static final PrimaryRequest.Store STORE = new PrimaryRequest.Store(3, RECORDS);
 
   private final List<PrimaryReport> reports = new CopyOnWriteArrayList<>();
 
@@ -46,7 +49,9 @@ class TermStoreTest {
       Files.copy(Objects.requireNonNull(stored), folder.resolve("state/terms-a%2Fb"));
     }
 
-    assertThat(file().read()).isEqualTo(new TermFile.Content(Map.of(IP, MEMORY), List.of(PEER)));
+    assertThat(file().read())
+        .isEqualTo(
+            new TermFile.Content(new TermRecords("", Map.of(IP, MEMORY), Map.of()), List.of(PEER)));
   }
 
   @Test
@@ -55,29 +60,40 @@ class TermStoreTest {
     store.store(STORE);
     store.close();
     assertThat(reports).containsExactly(new PrimaryReport.Stored(3));
-    assertThat(load().memories()).isEqualTo(Map.of(IP, MEMORY));
+    assertThat(load().records()).isEqualTo(RECORDS);
 
     Files.writeString(folder.resolve("boot"), "second\n");
 
-    assertThat(load().memories()).isEqualTo(Map.of(IP, MEMORY.withToken(0)));
+    assertThat(load().records().memories()).isEqualTo(Map.of(IP, MEMORY.withToken(0)));
   }
 
   @Test
-  void aMissingFileIsNotDamagedAndOnlyARequestCreatesIt() {
+  void onlyARequestCreatesTheFile() {
     TermStore store = begun();
     store.setPeers(List.of(PEER));
     store.close();
 
-    assertThat(load().damaged()).isFalse();
+    assertThat(load().records()).isEqualTo(TermRecords.NONE);
     assertThat(folder.resolve("state")).doesNotExist();
   }
 
   @Test
-  void aFileThatCannotBeReadIsDamaged() throws IOException {
+  void aFileThatCannotBeReadGivesNoRecord() throws IOException {
     Files.createDirectory(folder.resolve("state"));
     Files.writeString(file().path(), "");
 
-    assertThat(load().damaged()).isTrue();
+    assertThat(load().records()).isEqualTo(TermRecords.NONE);
+  }
+
+  @Test
+  void theNextSpeakerKnowsThatOnClaimHadNotSucceeded() {
+    var promoting = new Memory(MEMORY.promised(), MEMORY.served(), 5, true, 42, false);
+    var records = new TermRecords("n1", Map.of(IP, promoting), Map.of());
+    TermStore store = begun();
+    store.store(new PrimaryRequest.Store(1, records));
+    store.close();
+
+    assertThat(load().records()).isEqualTo(records);
   }
 
   @Test
@@ -133,7 +149,7 @@ class TermStoreTest {
   }
 
   private PrimaryReport.Loaded load() {
-    new TermStore(file(), reports::add).load();
+    new TermStore(file(), reports::add).load(/* durable= */ true);
     return (PrimaryReport.Loaded) reports.getLast();
   }
 }

@@ -21,12 +21,17 @@ public final class ChecksReader {
 
   private final Set<Check.Test> tests = new HashSet<>();
 
-  /** Returns the checks of a service. */
-  public List<Check> read(Section service, String name, boolean hasOwner, boolean promotes) {
+  /**
+   * Returns the checks of a service.
+   *
+   * @param recovery how long the application may be down before a check without {@code fall} fails
+   */
+  public List<Check> read(
+      Section service, String name, boolean hasOwner, boolean promotes, Duration recovery) {
     List<Check> checks = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (Value item : service.get(HealthSettings.CHECKS).items()) {
-      Check check = check(service, item, names, name);
+      Check check = check(service, item, names, name, recovery);
       if (check == null) {
         continue;
       }
@@ -53,7 +58,7 @@ public final class ChecksReader {
   }
 
   private static @Nullable Check check(
-      Section parent, Value item, Set<String> names, String service) {
+      Section parent, Value item, Set<String> names, String service, Duration recovery) {
     int before = parent.faultCount();
     Section fields = item.section();
     CheckProbe probe = new CheckProbeReader(fields).read();
@@ -67,7 +72,8 @@ public final class ChecksReader {
             probe instanceof CheckProbe.Exec ? EXEC_TIMEOUT : TIMEOUT);
     String when = fields.get(HealthSettings.WHEN).choice("always", "owner", "standby");
     boolean standby = "standby".equals(when);
-    Thresholds thresholds = thresholds(fields, standby);
+    boolean always = !standby && !"owner".equals(when);
+    Thresholds thresholds = thresholds(fields, standby, always ? recovery.dividedBy(interval) : 0);
     String action = fields.get(HealthSettings.ON_FAILURE).choice("demote", "exclude");
     Integer weight = fields.get(HealthSettings.WEIGHT).integer();
     if (standby) {
@@ -132,13 +138,18 @@ public final class ChecksReader {
         service, fields.duration(HealthSettings.STARTUP), fields.duration(HealthSettings.BACKOFF));
   }
 
-  private static Thresholds thresholds(Section fields, boolean standby) {
+  /**
+   * A failover outdates the old primary's data, which may cost a full new copy. So a database that
+   * recovers by itself, as from the crash of one session, may fail {@code spared} runs.
+   */
+  private static Thresholds thresholds(Section fields, boolean standby, long spared) {
     // A standby check moves no IP, so it cannot flap one. Until it passes, no failover is possible.
     int usualRise = standby ? 1 : Thresholds.DEFAULT.rise();
     int rise = requireNonNullElse(fields.get(HealthSettings.RISE).integer(), usualRise);
     Integer fall = fields.get(HealthSettings.FALL).integer();
     return fall == null
-        ? new Thresholds(rise, Thresholds.DEFAULT.fall(), Thresholds.DEFAULT.fallWhenDown())
+        ? new Thresholds(
+            rise, Thresholds.DEFAULT.fall(), Thresholds.DEFAULT.fallWhenDown() + (int) spared)
         : new Thresholds(rise, fall, fall);
   }
 

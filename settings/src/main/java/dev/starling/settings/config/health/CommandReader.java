@@ -48,6 +48,7 @@ public final class CommandReader {
           /* onClaim= */ null,
           /* onRelease= */ null,
           /* onStateChange= */ null,
+          /* onStandbyChange= */ null,
           Collections.emptySortedMap(),
           TIMEOUT,
           webhookFile(fields));
@@ -57,6 +58,7 @@ public final class CommandReader {
         program(fields, HealthSettings.ON_CLAIM, user),
         program(fields, HealthSettings.ON_RELEASE, user),
         program(fields, HealthSettings.ON_STATE_CHANGE, user),
+        program(fields, HealthSettings.ON_STANDBY_CHANGE, user),
         programs(fields, added, user),
         fields.duration(HealthSettings.COMMAND_TIMEOUT),
         webhookFile(fields));

@@ -66,7 +66,10 @@ public final class HealthSettings {
   static final Setting FALL =
       ROWS.row("checks[].fall", Kind.INTEGER, 1, COUNT_MAX)
           .otherwise("`1` for a refused connection or an exit code, else `3`")
-          .doc("Consecutive failures that make a passing check fail.");
+          .doc(
+              "Consecutive failures that make a passing check fail. Without it, a primary with"
+                  + " data of its own [gets `takeoverDelay`](../guides/primary.md#the-database-crashes)"
+                  + " to recover.");
   static final Setting ON_FAILURE =
       ROWS.choice("checks[].onFailure", "demote", "exclude")
           .otherwise("`demote`")
@@ -163,6 +166,19 @@ public final class HealthSettings {
                   + " primary](../guides/primary.md). If so, it runs only with a"
                   + " quorum, and after the old primary is demoted or gone. Set `false` if the"
                   + " command promotes nothing.");
+  public static final Setting REPLICATED =
+      ROWS.row("replicated", Kind.FLAG)
+          .otherwise("`true` if `onClaim` promotes a primary")
+          .doc(
+              "Whether each host has its own copy of the data, so that only [a fit"
+                  + " standby](../guides/primary.md#a-fit-standby) may be promoted. Set `false` for"
+                  + " a shared disk, or an application without data.");
+  public static final Setting ON_STANDBY_CHANGE =
+      ROWS.row("onStandbyChange", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc(
+              "Command that tells the primary's application when it is [the only"
+                  + " copy](../guides/primary.md#go-on-without-the-standby), and when a standby is"
+                  + " ready again. It needs a check with `when: standby`.");
   public static final Setting TAKEOVER_DELAY =
       ROWS.row("takeoverDelay", Kind.DURATION, 0, TIMEOUT_MILLIS_MAX)
           .otherwise("`3s` if `onClaim` promotes a primary, else `0s`")

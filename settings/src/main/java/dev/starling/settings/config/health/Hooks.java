@@ -13,6 +13,7 @@ public record Hooks(
     @Nullable Program onClaim,
     @Nullable Program onRelease,
     @Nullable Program onStateChange,
+    @Nullable Program onStandbyChange,
     SortedMap<String, Program> ofFeatures,
     Duration timeout,
     @Nullable String webhookFile) {

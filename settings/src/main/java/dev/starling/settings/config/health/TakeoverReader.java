@@ -3,9 +3,10 @@ package dev.starling.settings.config.health;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.ServiceDraft;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code promotes} and {@code takeoverDelay}. */
+/** Reads {@code promotes}, {@code replicated} and {@code takeoverDelay}. */
 public final class TakeoverReader {
   private static final Duration DELAY = Duration.ofSeconds(3);
 
@@ -31,6 +32,36 @@ public final class TakeoverReader {
       fields.fault(HealthSettings.PROMOTES, "needs onClaim", "add onClaim, or remove promotes");
     }
     return claims && shared == null && !Boolean.FALSE.equals(given);
+  }
+
+  /** Reads whether the service has a primary whose standbys keep copies of its data. */
+  public static boolean readReplicated(Section fields, boolean promotes) {
+    Boolean given = fields.get(HealthSettings.REPLICATED).flag();
+    if (given != null && !promotes) {
+      fields.fault(
+          HealthSettings.REPLICATED,
+          "needs a primary, but this service promotes none",
+          "remove it, or give the service an onClaim that promotes");
+    }
+    return promotes && !Boolean.FALSE.equals(given);
+  }
+
+  /** Refuses the settings for a standby's data that cannot have an effect. */
+  public static void checkStandbys(
+      Section fields, boolean promotes, boolean replicated, List<Check> checks) {
+    boolean checked = checks.stream().anyMatch(Check::standby);
+    if (promotes && !replicated && checked) {
+      fields.fault(
+          HealthSettings.REPLICATED,
+          "is false, so the check with when: standby would have no effect",
+          "remove one of the two");
+    }
+    if (fields.has(HealthSettings.ON_STANDBY_CHANGE) && !checked) {
+      fields.fault(
+          HealthSettings.ON_STANDBY_CHANGE,
+          "needs a check with when: standby, which tells when a standby is ready",
+          "add such a check and onClaim, or remove onStandbyChange");
+    }
   }
 
   /**

@@ -26,12 +26,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +71,6 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
   private final StepContext step;
   private final MemberTable members;
   private final OwnerTable table;
-  private final Supplier<@Nullable HeldIps> primaries;
   private final PeerField<HeldIps> declared =
       new PeerField<>(FieldCodec.HELD_IPS, HeldIps::parse, null);
   private final Map<String, Missing> missing = new HashMap<>();
@@ -87,7 +84,6 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
   private Set<String> eligible = Set.of();
 
   private Set<ServiceIp> kept = Set.of();
-  private @Nullable HeldIps ofPrimaries;
   private ClaimRule rule = ClaimRule.NONE;
   private @Nullable List<Byte> field;
   private boolean outnumbered;
@@ -95,21 +91,10 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
   private long election = -1;
   private long deadlineNanos = Instants.NEVER;
 
-  /**
-   * Creates the part.
-   *
-   * @param primaries returns what the field says about the services with a primary; null without
-   *     any
-   */
-  public TakeoverDelays(
-      StepContext step,
-      MemberTable members,
-      OwnerTable table,
-      Supplier<@Nullable HeldIps> primaries) {
+  public TakeoverDelays(StepContext step, MemberTable members, OwnerTable table) {
     this.step = step;
     this.members = members;
     this.table = table;
-    this.primaries = primaries;
   }
 
   @Override
@@ -179,12 +164,13 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
             (node, held) -> {
               NodeFacts member = facts.get(node);
               if (member != null && !member.settled()) {
-                awaited.addAll(held.entries().keySet());
+                awaited.addAll(held.delaysNanos().keySet());
               }
             });
     for (Missing peer : missing.values()) {
-      for (ServiceIp ip : peer.held.entries().keySet()) {
-        long delayNanos = Math.max(delays.getOrDefault(ip, 0L), peer.held.delayNanos(ip));
+      for (var held : peer.held.delaysNanos().entrySet()) {
+        ServiceIp ip = held.getKey();
+        long delayNanos = Math.max(delays.getOrDefault(ip, 0L), held.getValue());
         long endNanos = peer.sinceNanos + delayNanos;
         if (!Instants.hasCome(endNanos, nowNanos)) {
           awaited.add(ip);
@@ -197,26 +183,19 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
 
   @Override
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
-    HeldIps others = primaries.get();
-    if (assignment.election() == election && Objects.equals(others, ofPrimaries)) {
+    if (assignment.election() == election) {
       return;
     }
     election = assignment.election();
-    ofPrimaries = others;
     Set<ServiceIp> served = new HashSet<>(delays.keySet());
     served.removeIf(
         ip ->
             !assignment.owned().containsKey(ip) && !step.node().equals(table.ledger.lastOwner(ip)));
     membersRevision = served.equals(kept) ? membersRevision : -1;
     kept = served;
-    SortedMap<ServiceIp, HeldIps.Entry> entries =
-        new TreeMap<>(others == null ? Map.of() : others.entries());
-    kept.forEach(
-        ip ->
-            entries.put(
-                ip, new HeldIps.Entry(delays.getOrDefault(ip, 0L), /* undemoted= */ false)));
-    boolean partial = others != null && others.partial();
-    field = delays.isEmpty() && others == null ? null : new HeldIps(partial, entries).encode();
+    SortedMap<ServiceIp, Long> held = new TreeMap<>(delays);
+    held.keySet().retainAll(kept);
+    field = delays.isEmpty() ? null : new HeldIps(held).encode();
   }
 
   /** Returns the claim rule of this step. */

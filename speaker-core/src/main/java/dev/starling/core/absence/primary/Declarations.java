@@ -1,22 +1,16 @@
 package dev.starling.core.absence.primary;
 
-import dev.starling.core.absence.delay.HeldIps;
 import dev.starling.core.absence.primary.probe.ProbedCard;
-import dev.starling.core.absence.primary.protocol.Role;
-import dev.starling.core.absence.primary.protocol.State;
 import dev.starling.election.ServiceIp;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the two fields of the description in which this host declares its role in each service
- * with a primary: the {@link PrimaryField}, and the {@link HeldIps} that release 0.4 reads.
+ * Builds the {@link PrimaryField}, in which this host declares its role in each service with a
+ * primary.
  *
  * <p>The peers vote and promote by these fields, so a missing entry means "not the primary".
  * Suppose that the primary n1 restarts, and its new speaker sends a description before it has
@@ -31,7 +25,6 @@ final class Declarations {
   static final int BYTES_MIN = 1_024;
 
   private @Nullable PrimaryField wanted;
-  private @Nullable HeldIps held;
   private @Nullable List<Byte> field;
 
   /** The size limit for which {@link #field} was encoded; -1 if it is out of date. */
@@ -44,26 +37,17 @@ final class Declarations {
   void await(boolean any) {
     if (any && wanted == null) {
       wanted = PrimaryField.UNKNOWN;
-      held = new HeldIps(/* partial= */ true, Collections.emptySortedMap());
       encodedFor = -1;
     }
   }
 
   void update(List<Replica> replicas, Fences fences, List<ProbedCard> cards) {
     Map<ServiceIp, Declared> entries = new HashMap<>();
-    SortedMap<ServiceIp, HeldIps.Entry> active = new TreeMap<>();
     Map<ServiceIp, Integer> services = new HashMap<>();
-    boolean starting = false;
     for (Replica replica : replicas) {
-      Declared declared = replica.declared();
-      State state = replica.state();
-      starting |= state.role() == Role.STARTING;
       for (ServiceIp ip : replica.ips()) {
-        entries.put(ip, declared);
+        entries.put(ip, replica.declared());
         services.put(ip, replica.key());
-        if (declared.report().isActive()) {
-          active.put(ip, new HeldIps.Entry(declared.delayNanos(), state.commands().undemoted()));
-        }
       }
     }
     PrimaryField next =
@@ -75,8 +59,6 @@ final class Declarations {
       wanted = next;
       encodedFor = -1;
     }
-    HeldIps nextHeld = replicas.isEmpty() ? null : new HeldIps(starting, active);
-    held = Objects.equals(nextHeld, held) ? held : nextHeld;
   }
 
   boolean exist() {
@@ -109,9 +91,5 @@ final class Declarations {
 
   @Nullable List<Byte> field() {
     return field;
-  }
-
-  @Nullable HeldIps heldIps() {
-    return held;
   }
 }

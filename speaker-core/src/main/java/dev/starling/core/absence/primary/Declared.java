@@ -12,7 +12,6 @@ import dev.starling.core.absence.primary.protocol.ReplicaReport;
  * itself, that an operator has asked n1 for a move, or why the chosen n1 is not promoted.
  *
  * @param delayNanos its own {@code takeoverDelay}, on which its demotion relies
- * @param candidate whether its settings let it be the primary
  * @param lagging whether its standby check fails now, though that may not have made it unfit yet
  * @param obstacle why it is not promoted, if it is chosen
  * @param wish the move that an operator has asked this host for
@@ -20,18 +19,16 @@ import dev.starling.core.absence.primary.protocol.ReplicaReport;
 record Declared(
     ReplicaReport report,
     long delayNanos,
-    boolean candidate,
     boolean lagging,
     PromotionObstacle.Reason obstacle,
     Wish wish) {
   /** The entry of a host that does not know the IP. */
-  static final Declared NONE = of(ReplicaReport.NONE, 0, /* candidate= */ false);
+  static final Declared NONE = of(ReplicaReport.NONE);
 
-  static Declared of(ReplicaReport report, long delayNanos, boolean candidate) {
+  static Declared of(ReplicaReport report) {
     return new Declared(
         report,
-        delayNanos,
-        candidate,
+        /* delayNanos= */ 0,
         /* lagging= */ false,
         PromotionObstacle.Reason.NONE,
         Wish.NONE);
@@ -39,6 +36,11 @@ record Declared(
 
   /** See {@link ReplicaReport#afterReturn}. */
   Declared afterReturn() {
-    return new Declared(report.afterReturn(), delayNanos, candidate, lagging, obstacle, wish);
+    return new Declared(report.afterReturn(), delayNanos, lagging, obstacle, wish);
+  }
+
+  /** Whether its settings let it be the primary. */
+  boolean candidate() {
+    return report.candidate();
   }
 }

@@ -23,6 +23,9 @@ import java.util.function.Predicate;
  * ran the command at once, both hosts would lose their power. Each then knows that it may be fenced
  * itself, and the two take turns that are longer than the command ({@link #isOwnTurn}).
  *
+ * <p>A member whose demotion has failed is fenced too. It first gets a moment to take the service
+ * back, as it does after a move that the operator can simply repeat.
+ *
  * <p>A failed command is repeated after a pause. A success is declared to the members, because one
  * without a fence command would otherwise withhold its vote. See {@code FencesTest}.
  */
@@ -38,12 +41,15 @@ final class Fences {
   /** A success is declared this long, for the voters that have no fence command. */
   private static final long DECLARED_NANOS = 10_000_000_000L;
 
+  private static final long TAKE_BACK_NANOS = 2_000_000_000L;
+
   private static final int DECLARED_MAX = 16;
 
   private final String node;
   private long timeoutNanos;
   private final Set<String> running = new HashSet<>();
   private final Map<String, Long> failedNanos = new HashMap<>();
+  private final Map<String, Long> undemotedNanos = new HashMap<>();
   private final SortedMap<String, Long> succeededNanos = new TreeMap<>();
 
   Fences(String node) {
@@ -57,6 +63,10 @@ final class Fences {
 
   boolean exist() {
     return timeoutNanos > 0;
+  }
+
+  long timeoutNanos() {
+    return timeoutNanos;
   }
 
   /** Whether it is this host's turn, so long after the split. */
@@ -74,6 +84,19 @@ final class Fences {
     }
   }
 
+  /** The same for a member whose demotion has failed. */
+  void fenceMember(String peer, long nowNanos, StepEffects out) {
+    long sinceNanos = undemotedNanos.computeIfAbsent(peer, _ -> nowNanos);
+    if (nowNanos - sinceNanos >= TAKE_BACK_NANOS && !succeededNanos.containsKey(peer)) {
+      fence(peer, nowNanos, out);
+    }
+  }
+
+  /** Takes the operator's word in place of a command. */
+  void confirm(String peer, long nowNanos) {
+    succeededNanos.put(peer, nowNanos);
+  }
+
   void ended(PrimaryReport.FenceEnded end, long nowNanos) {
     running.remove(end.node());
     failedNanos.remove(end.node());
@@ -85,10 +108,15 @@ final class Fences {
     return running.contains(peer) && !failedNanos.containsKey(peer);
   }
 
-  /** Forgets the hosts that are back, and the successes that the voters have had time to hear. */
-  void forget(Predicate<String> missing, long nowNanos) {
-    failedNanos.keySet().removeIf(missing.negate());
-    succeededNanos.keySet().removeIf(missing.negate());
+  /**
+   * Forgets the hosts that are back, and the successes that the voters have had time to hear.
+   *
+   * @param suspect tests whether a host is missing, or its demotion has failed
+   */
+  void forget(Predicate<String> suspect, long nowNanos) {
+    failedNanos.keySet().removeIf(suspect.negate());
+    undemotedNanos.keySet().removeIf(suspect.negate());
+    succeededNanos.keySet().removeIf(suspect.negate());
     succeededNanos.values().removeIf(nanos -> nowNanos - nanos >= DECLARED_NANOS);
   }
 

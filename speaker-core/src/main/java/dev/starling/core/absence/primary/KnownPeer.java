@@ -1,11 +1,11 @@
 package dev.starling.core.absence.primary;
 
-import dev.starling.core.absence.delay.HeldIps;
 import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.probe.PrimaryHostProbe;
 import dev.starling.core.absence.primary.protocol.KnownHost;
 import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import dev.starling.core.absence.primary.protocol.ReplicaReport;
+import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.election.ServiceIp;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -53,8 +53,8 @@ final class KnownPeer {
   /** The IPs of each service of the host, by its {@link PrimaryField#key}. */
   private Map<Integer, List<ServiceIp>> services = Map.of();
 
-  /** Null unless the host runs release 0.4. */
-  private @Nullable TermlessPeer termless;
+  /** Whether this host's settings name it. */
+  private boolean listed;
 
   private boolean dismissed;
   private boolean fenced;
@@ -80,7 +80,6 @@ final class KnownPeer {
   void declares(PrimaryField next, boolean isVoter) {
     described = true;
     votesOnly = isVoter;
-    termless = null;
     if (!next.equals(field)) {
       field = next;
       entries = new HashMap<>(next.partial() ? entries : Map.of());
@@ -93,9 +92,12 @@ final class KnownPeer {
     }
   }
 
-  void declaresWithoutTerms(@Nullable HeldIps held, boolean draining) {
-    declares(PrimaryField.NONE, /* isVoter= */ false);
-    termless = new TermlessPeer(node, held, draining);
+  void setListed(boolean is) {
+    listed = is;
+  }
+
+  boolean isListed() {
+    return listed;
   }
 
   void leaves(long nowNanos) {
@@ -111,8 +113,10 @@ final class KnownPeer {
     return leftNanos;
   }
 
-  boolean knowsTerms() {
-    return termless == null;
+  /** Whether the host is a member on which the demotion of any service has failed. */
+  boolean isUndemoted() {
+    return currentField().entries().values().stream()
+        .anyMatch(it -> it.report().role() == Role.UNDEMOTED);
   }
 
   boolean isDismissed() {
@@ -182,21 +186,14 @@ final class KnownPeer {
     return fenced || ips.stream().anyMatch(confirmed::contains) ? Contact.STOPPED : Contact.MISSING;
   }
 
-  /**
-   * Returns the host's last entry for a service, or null if it is unknown.
-   *
-   * @param anyActive whether a host that knows terms is the primary, or is about to be
-   */
-  @Nullable Declared declared(Replica replica, boolean anyActive) {
-    Declared last = lastEntry(replica, anyActive);
+  /** Returns the host's last entry for a service, or null if it is unknown. */
+  @Nullable Declared declared(Replica replica) {
+    Declared last = lastEntry(replica);
     return last == null || described ? last : last.afterReturn();
   }
 
-  private @Nullable Declared lastEntry(Replica replica, boolean anyActive) {
+  private @Nullable Declared lastEntry(Replica replica) {
     List<ServiceIp> ips = ipsOf(replica);
-    if (termless != null) {
-      return termless.declared(ips, replica.state().memory(), anyActive);
-    }
     Declared gravest = null;
     for (ServiceIp ip : ips) {
       Declared entry = entries.get(ip);
@@ -221,6 +218,6 @@ final class KnownPeer {
   /** A host that was never heard is assumed to have the same settings as this one. */
   KnownHost.Setup setup(boolean ownFences) {
     boolean fences = field == null ? ownFences : field.fences();
-    return new KnownHost.Setup(!knowsTerms() || probe.isObservable(), fences, knowsTerms());
+    return new KnownHost.Setup(listed, probe.isObservable(), fences);
   }
 }

@@ -2,32 +2,27 @@ package dev.starling.core.absence.primary;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
-import dev.starling.core.absence.delay.HeldIps;
 import dev.starling.core.absence.primary.probe.PrimaryHostProbes;
-import dev.starling.core.absence.primary.probe.ProbedCard;
 import dev.starling.core.absence.primary.protocol.KnownHost;
+import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
-import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.wire.FieldCodec;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.NodeFacts;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a {@link KnownPeer} for each other expected host, and feeds it with views, descriptions,
- * demotion notices and fences.
+ * Keeps a {@link KnownPeer} for each other host of the cluster, and feeds it with views,
+ * descriptions, demotion notices and fences.
  *
  * <p>A promotion needs a quorum of all hosts, and proof that the last primary has stopped. The view
  * alone shows neither: it lacks the very hosts that matter. Suppose that the primary n1 is cut off.
@@ -35,36 +30,52 @@ import java.util.stream.Collectors;
  * it ({@code PrimarySimTest.aPrimaryThatStaysCutOffIsDemotedWellBeforeItsSuccessorIsPromoted}).
  *
  * <p>After {@code starling promote}, the missing hosts are <i>dismissed</i>: they count for no
- * quorum, until they or a majority are back. A peer of release 0.4 is <i>termless</i>, and is read
- * by {@link TermlessPeer}.
+ * quorum, until they are back, or a majority is and each service has a primary.
+ *
+ * <p>The files of the hosts differ while the operator adds, removes or renames one. So a host also
+ * counts while it is a member, and for as long as a service's state machine retains it.
  */
 final class KnownPeers {
   private final StepContext step;
   private final MemberTable members;
-  private final LinkChecks linkChecks;
   private final PrimaryHostProbes probes;
   private final PeerField<PrimaryField> fields =
       new PeerField<>(FieldCodec.PRIMARIES, PrimaryField::parse, PrimaryField.UNKNOWN);
-  private final PeerField<HeldIps> held =
-      new PeerField<>(FieldCodec.HELD_IPS, HeldIps::parse, null);
   private final SortedMap<String, KnownPeer> peers = new TreeMap<>();
   private long membersRevision = -1;
 
-  KnownPeers(
-      StepContext step, MemberTable members, LinkChecks linkChecks, PrimaryHostProbes probes) {
+  KnownPeers(StepContext step, MemberTable members, PrimaryHostProbes probes) {
     this.step = step;
     this.members = members;
-    this.linkChecks = linkChecks;
     this.probes = probes;
   }
 
   void plan(Event.PlanChanged changed, long nowNanos) {
-    Set<String> names = new TreeSet<>(changed.plan().expected());
-    names.remove(step.node());
-    probes.plan(changed, names, nowNanos);
-    peers.keySet().retainAll(names);
-    names.forEach(it -> peers.computeIfAbsent(it, _ -> new KnownPeer(it, probes.of(it), nowNanos)));
+    probes.plan(changed);
+    Set<String> listed = changed.plan().expected();
+    listed.forEach(node -> add(node, nowNanos));
+    peers.values().forEach(peer -> peer.setListed(listed.contains(peer.node)));
     membersRevision = -1;
+  }
+
+  private void add(String node, long nowNanos) {
+    if (!node.isEmpty() && !node.equals(step.node()) && !peers.containsKey(node)) {
+      peers.put(node, new KnownPeer(node, probes.of(node, nowNanos), nowNanos));
+    }
+  }
+
+  /** Adds the hosts that a memory names. An edit may have removed them while no speaker ran. */
+  void addHolders(Memory memory, long nowNanos) {
+    if (!memory.isBlank()) {
+      add(memory.promised().holder(), nowNanos);
+      add(memory.served().holder(), nowNanos);
+    }
+  }
+
+  /** Forgets each host that is neither in the settings, nor a member, nor {@code retained}. */
+  void retain(Set<String> retained) {
+    peers.values().removeIf(it -> !it.isListed() && !it.isMember() && !retained.contains(it.node));
+    probes.retain(peers.keySet());
   }
 
   /** Decodes the members' fields, for {@link #isAnyFieldSent}. */
@@ -84,9 +95,8 @@ final class KnownPeers {
     }
     membersRevision = members.revision();
     fields.update(members);
-    held.update(members);
+    facts.keySet().forEach(node -> add(node, nowNanos));
     Set<String> described = members.nodesWithFields();
-    List<String> termless = members.nodesBelow(Protocol.V0_5);
     for (KnownPeer peer : peers.values()) {
       NodeFacts member = facts.get(peer.node);
       if (member == null) {
@@ -94,27 +104,31 @@ final class KnownPeers {
       } else {
         peer.joins();
         if (described.contains(peer.node)) {
-          read(peer, member, termless.contains(peer.node));
+          read(peer, member);
         }
       }
     }
     peers.values().stream()
         .flatMap(it -> it.currentField().fenced().stream())
         .forEach(this::fenced);
-    if (2 * facts.size() > step.expected().size()) {
-      peers.values().forEach(peer -> peer.setDismissed(false));
-    }
     return true;
   }
 
-  private void read(KnownPeer peer, NodeFacts member, boolean termless) {
+  /** Ends the operator's word about the missing hosts, if the members are a majority without it. */
+  void reviewDismissals() {
+    if (2 * (members().size() + 1) > peers.size() + 1) {
+      peers.values().forEach(peer -> peer.setDismissed(false));
+    }
+  }
+
+  /** Whether a member declares that the application of this host has been stopped. */
+  boolean isFenced() {
+    return all().stream().anyMatch(peer -> peer.currentField().fenced().contains(step.node()));
+  }
+
+  private void read(KnownPeer peer, NodeFacts member) {
     Set<MacAddress> macs =
         members.macsByNode().getOrDefault(peer.node, Collections.emptySortedSet());
-    if (termless) {
-      peer.declaresWithoutTerms(held.byNode().get(peer.node), member.draining());
-      peer.probe.declare(cardsOfTermless(peer.node), macs);
-      return;
-    }
     PrimaryField field = fields.byNode().getOrDefault(peer.node, PrimaryField.NONE);
     peer.declares(field, member.voteOnly());
     if (!field.cards().isEmpty()) {
@@ -122,16 +136,10 @@ final class KnownPeers {
     }
   }
 
-  /**
-   * Release 0.4 demotes itself when it loses the witness on the link of its heartbeats, and sends
-   * no notice. Its answers on other links matter only if that link has no witness.
-   */
-  private List<ProbedCard> cardsOfTermless(String node) {
-    return probes.isHeartbeatLinkWitnessed()
-        ? List.of()
-        : linkChecks.addressesOf(node).values().stream()
-            .map(ip -> new ProbedCard(ip, /* witnessed= */ false))
-            .toList();
+  /** Whether the host is missing, or its demotion has failed. */
+  boolean isSuspect(String node) {
+    KnownPeer peer = peers.get(node);
+    return peer != null && (!peer.isMember() || peer.isUndemoted());
   }
 
   void fenced(String node) {
@@ -182,17 +190,8 @@ final class KnownPeers {
   /** Returns what each peer that has ever reported says about a service. */
   SortedMap<String, Declared> declared(Replica replica) {
     SortedMap<String, Declared> byNode = new TreeMap<>();
-    boolean anyActive = replica.report().isActive();
-    // The hosts with terms come first: a termless primary gets a term only if none of them is
-    // active.
-    for (boolean withTerms : List.of(true, false)) {
-      for (KnownPeer peer : all()) {
-        Declared entry = peer.knowsTerms() == withTerms ? peer.declared(replica, anyActive) : null;
-        if (entry != null) {
-          byNode.put(peer.node, entry);
-          anyActive |= withTerms && peer.isMember() && entry.report().isActive();
-        }
-      }
+    for (KnownPeer peer : all()) {
+      byNode.compute(peer.node, (_, _) -> peer.declared(replica));
     }
     return byNode;
   }

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,21 +37,14 @@ final class Observer {
   private final KnownPeers peers;
   private final Fences fences;
   private final LocalHealth health;
-  private final Predicate<String> restarts;
 
   /** The services whose checks with {@code when: standby} pass. */
   private final Set<String> following = new HashSet<>();
 
-  /**
-   * Creates an observer.
-   *
-   * @param restarts tests whether a node's speaker restarts, while its host answers
-   */
-  Observer(KnownPeers peers, Fences fences, LocalHealth health, Predicate<String> restarts) {
+  Observer(KnownPeers peers, Fences fences, LocalHealth health) {
     this.peers = peers;
     this.fences = fences;
     this.health = health;
-    this.restarts = restarts;
   }
 
   void plan(Plan plan) {
@@ -109,8 +101,7 @@ final class Observer {
           new KnownHost.Silence(
               Math.max(0, peer.probe.hostSilentNanos(nowNanos) - extraNanos),
               Math.max(0, peer.probe.speakerSilentNanos(nowNanos) - extraNanos),
-              // Release 0.4 ignores the probes, and holds back only while it has no speaker.
-              peer.knowsTerms() ? peer.probe.hearsUs(nowNanos) : restarts.test(peer.node));
+              peer.probe.hearsUs(nowNanos));
       all.add(
           new KnownHost(
               peer.node,
@@ -126,12 +117,23 @@ final class Observer {
   /** An edit reaches each host at another time, so the word of either file is enough. */
   private static boolean isCandidate(
       KnownPeer peer, @Nullable Declared entry, @Nullable ServicePlan service) {
-    if (entry != null && entry.candidate() && (peer.knowsTerms() || service == null)) {
+    if (entry != null && entry.candidate()) {
       return true;
     }
     return service == null
         ? entry == null
-        : !peer.votesOnly() && service.eligibility().of(peer.node) != null;
+        : (peer.isListed() || entry == null)
+            && !peer.votesOnly()
+            && service.eligibility().of(peer.node) != null;
+  }
+
+  /** Returns the missing hosts that may be the primary of a service, and that answer. */
+  List<String> answering(Facts facts, long nowNanos) {
+    return facts.peers().stream()
+        .filter(peer -> peer.candidate() && !peer.isMember() && !peer.isOut())
+        .map(KnownHost::name)
+        .filter(node -> peers.get(node).probe.answers(nowNanos))
+        .toList();
   }
 
   /** The machine cannot tell a host that answers from one whose silence has just begun. */

@@ -3,14 +3,12 @@ package dev.starling.core.absence.primary;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.ServicePlan;
-import dev.starling.core.absence.delay.HeldIps;
 import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.absence.primary.probe.PrimaryHostProbes;
 import dev.starling.core.absence.primary.protocol.Decision;
 import dev.starling.core.absence.primary.protocol.Facts;
-import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.absence.primary.protocol.PrimaryMachine;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.State;
@@ -43,7 +41,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +70,8 @@ public final class Primaries implements ElectionPart, FieldSource {
   private final Surroundings around;
   private final PrimaryHostProbes probes;
   private final KnownPeers peers;
-  private final StoredTerms terms = new StoredTerms();
+  private final StoredTerms terms;
+  private final ClientGate gate = new ClientGate();
   private final Tokens tokens = new Tokens();
   private final Fences fences;
   private final Replicas replicas;
@@ -102,10 +100,11 @@ public final class Primaries implements ElectionPart, FieldSource {
     this.local = local;
     this.around = around;
     probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks);
-    peers = new KnownPeers(step, local.members(), around.linkChecks, probes);
+    peers = new KnownPeers(step, local.members(), probes);
+    terms = new StoredTerms(step.node());
     fences = new Fences(step.node());
     replicas = new Replicas(step.node(), terms);
-    observer = new Observer(peers, fences, around.placement.health(), around.restarts::isInGrace);
+    observer = new Observer(peers, fences, around.placement.health());
     findings = new ReplicaFindings(step.node(), fences);
   }
 
@@ -187,34 +186,29 @@ public final class Primaries implements ElectionPart, FieldSource {
         tokens.seed(file.secret());
       }
       case PrimaryReport.Stored(long version) -> terms.stored(version, nowNanos);
-      case PrimaryReport.Blocked _ -> {}
+      case PrimaryReport.Blocked(long version) -> gate.confirmed(version);
       case PrimaryReport.EchoHeard echo -> {
         if (!echo.reply()) {
           peers.recordNotice(echo.message()).ifPresent(peer -> demoted(peer, out));
         }
       }
-      case PrimaryReport.FenceEnded end -> {
-        fences.ended(end, nowNanos);
-        if (end.succeeded()) {
-          peers.fenced(end.node());
-        }
-      }
+      case PrimaryReport.FenceEnded end -> fences.ended(end, nowNanos);
+      case PrimaryReport.StopConfirmed _ ->
+          peers.all().stream()
+              .filter(KnownPeer::isUndemoted)
+              .forEach(peer -> fences.confirm(peer.node, nowNanos));
+      case PrimaryReport.StandbyChangeEnded end ->
+          replicas.all().forEach(it -> it.standbyChanges.ended(end));
+      case PrimaryReport.RejoinRequested(String service) ->
+          replicas.named(service, List.of()).forEach(it -> it.rejoin(nowNanos));
       case PrimaryReport.StandbyChecked result -> observer.standbyChecked(result);
-      case PrimaryReport.MoveRequested move -> wish(move, nowNanos);
+      case PrimaryReport.MoveRequested move -> {
+        var wish = new Wish(move.host(), move.forced());
+        replicas
+            .named(move.service(), peers.all())
+            .forEach(it -> it.wish(wish, peers.members(), nowNanos));
+      }
     }
-  }
-
-  /** A voter has no name for the service, and finds its IPs in the members' fields. */
-  private void wish(PrimaryReport.MoveRequested move, long nowNanos) {
-    int key = PrimaryField.key(move.service());
-    Set<ServiceIp> named = new HashSet<>();
-    peers.all().forEach(peer -> named.addAll(peer.ipsOf(key)));
-    replicas.all().stream()
-        .filter(
-            it ->
-                it.key() == key
-                    || (it.service() == null && it.ips().stream().anyMatch(named::contains)))
-        .forEach(it -> it.wish(new Wish(move.host(), move.forced()), peers.members(), nowNanos));
   }
 
   /** A peer has confirmed its demotion, so it serves nothing that a restart grace could keep. */
@@ -239,12 +233,10 @@ public final class Primaries implements ElectionPart, FieldSource {
 
   /** Returns whether the election must run again. */
   private boolean updateRule() {
-    Set<String> termless = peers.members();
-    termless.removeIf(node -> peers.get(node).knowsTerms());
     Map<ServiceIp, Seat> seats = new HashMap<>();
     for (Replica replica : replicas.all()) {
       if (replica.service() != null) {
-        Seat seat = Seat.of(replica, members(replica), termless);
+        Seat seat = Seat.of(replica, members(replica));
         replica.ips().forEach(ip -> seats.put(ip, seat));
       }
     }
@@ -335,8 +327,9 @@ public final class Primaries implements ElectionPart, FieldSource {
             around.ownership.get(),
             around.links,
             around.linkChecks);
-    Set<String> members = peers.members();
-    fences.forget(node -> step.expected().contains(node) && !members.contains(node), nowNanos);
+    replicas.all().forEach(it -> peers.addHolders(it.state().memory(), nowNanos));
+    fences.forget(peers::isSuspect, nowNanos);
+    fences.declared().forEach(peers::fenced);
     serial++;
     findings.begin();
     boolean moved = false;
@@ -350,14 +343,20 @@ public final class Primaries implements ElectionPart, FieldSource {
               || !next.state().memory().equals(before.state().memory())
               || !next.suspects().equals(before.suspects());
       timing |= !next.state().equals(before.state()) || replica.hasWish();
+      timing |= replica.isRejoining(nowNanos) || !next.toFence().isEmpty();
       note(replica, before, out);
       fence(next, nowNanos, out);
+      String name = replica.service() == null ? "" : replica.service().name();
+      replica.standbyChanges.follow(name, next.state().redundancy().running(), () -> ++serial, out);
     }
+    moved |= gate.update(replicas.all(), nowNanos, out);
+    reviewPeers();
     publish(nowNanos, out);
     timing |=
         elapsedNanos == 0
             || probes.isProbing()
             || findings.isPending()
+            || gate.isWaiting()
             || !fences.declared().isEmpty()
             || (terms.isWriting() && !terms.isFailing(nowNanos));
     if (replicas.all().isEmpty()) {
@@ -368,6 +367,22 @@ public final class Primaries implements ElectionPart, FieldSource {
       clock.stepAgainIn(PrimaryHostProbes.TICK_NANOS, nowNanos);
     } else {
       clock.rest(nowNanos);
+    }
+  }
+
+  private void reviewPeers() {
+    Set<String> retained = new HashSet<>();
+    replicas.all().forEach(it -> retained.addAll(it.decision().retained()));
+    peers.retain(retained);
+    boolean allServed =
+        peers.all().stream().anyMatch(KnownPeer::isDismissed)
+            && replicas.all().stream()
+                .allMatch(
+                    replica ->
+                        members(replica).values().stream()
+                            .anyMatch(it -> it.report().role() == Role.PRIMARY));
+    if (allServed) {
+      peers.reviewDismissals();
     }
   }
 
@@ -390,14 +405,20 @@ public final class Primaries implements ElectionPart, FieldSource {
     State before = replica.state();
     var facts =
         new Facts(
-            self(replica, Seat.wish(members)),
-            new Facts.Time(elapsedNanos, pausedNanos, Observer.delayNanos(replica, declared)),
+            self(replica, Seat.wish(members), nowNanos),
+            replica.settings(),
+            new Facts.Time(
+                elapsedNanos,
+                pausedNanos,
+                Observer.delayNanos(replica, declared),
+                fences.timeoutNanos()),
             observer.peers(replica, declared, nowNanos),
             step.hasLease(),
             new Facts.Network(probes.witness(nowNanos), elections.reachesClients(replica)),
             election.election(),
             observer.application(replica),
             replica.orders.takeOutcome(before, election.election()),
+            replica.standbyChanges.takeOutcome(),
             terms.disk(replica.ips(), nowNanos));
     Decision next = PrimaryMachine.step(before, facts);
     replica.decided(next, facts, observer.shown(next.obstacle(), nowNanos));
@@ -406,22 +427,26 @@ public final class Primaries implements ElectionPart, FieldSource {
         new Orders.Cause(
             facts, replica.service() != null, observer.passesAllChecks(replica), successor);
     replica.orders.follow(before, next, cause, election.owned(), serial);
-    findings.add(replica, facts, election, nowNanos);
+    findings.add(replica, facts, election, observer.answering(facts, nowNanos), nowNanos);
   }
 
-  private Facts.Self self(Replica replica, Wish wish) {
+  private Facts.Self self(Replica replica, Wish wish, long nowNanos) {
+    ServicePlan service = replica.service();
     boolean inherits =
         replica.mayInherit()
             && replica.ips().stream()
                 .anyMatch(
                     ip -> inherited.contains(ip) || around.placement.inherited().contains(ip));
+    Facts.Word word = replica.isRejoining(nowNanos) ? Facts.Word.REJOIN : Facts.Word.NONE;
     return new Facts.Self(
         step.node(),
-        replica.service() != null,
-        fences.exist(),
+        service != null,
+        service != null && service.eligibility().of(step.node()) != null,
         inherits,
+        replica.hasRestarted(),
         local.drain().isLeaving(),
-        wish.forced() && wish.host().equals(step.node()),
+        replica.state().role() == Role.UNDEMOTED && peers.isFenced(),
+        wish.forced() && wish.host().equals(step.node()) ? Facts.Word.FORCE : word,
         tokens.current());
   }
 
@@ -444,7 +469,9 @@ public final class Primaries implements ElectionPart, FieldSource {
     boolean takesTurns =
         !decision.toFence().isEmpty() && !peers.hasMajority() && decision.mayBeFenced(step.node());
     for (String peer : decision.toFence()) {
-      if (!takesTurns
+      if (peers.get(peer).isMember()) {
+        fences.fenceMember(peer, nowNanos, out);
+      } else if (!takesTurns
           || fences.isOwnTurn(step.expected(), nowNanos - peers.get(peer).leftNanos())) {
         fences.fence(peer, nowNanos, out);
       }
@@ -453,15 +480,11 @@ public final class Primaries implements ElectionPart, FieldSource {
 
   /** Hands the decisions to the disk, the commands, the peers and the status. */
   private void publish(long nowNanos, StepEffects out) {
-    Map<ServiceIp, Memory> memories = new HashMap<>();
     Map<ServiceIp, Mandate.Order> given = new HashMap<>();
     List<Long> notices = new ArrayList<>();
     for (Replica replica : replicas.all()) {
-      Memory memory = replica.state().memory();
-      Mandate.Order order = replica.orders.given();
       for (ServiceIp ip : replica.ips()) {
-        memories.compute(ip, (_, _) -> memory.equals(Memory.NONE) ? null : memory);
-        given.compute(ip, (_, _) -> order);
+        given.compute(ip, (_, _) -> gate.isClosing(ip) ? orders.get(ip) : replica.orders.given());
       }
       if (replica.decision().notice() != 0) {
         notices.add(DemotionNotice.of(replica.decision().notice(), replica.ips().getFirst()));
@@ -470,31 +493,18 @@ public final class Primaries implements ElectionPart, FieldSource {
     if (replicas.all().stream().anyMatch(it -> it.report().token() == tokens.current())) {
       tokens.discard();
     }
-    terms.store(memories, nowNanos, out);
+    terms.store(replicas.all(), nowNanos, out);
     orders = given.equals(orders) ? orders : given;
     probes.setNotices(notices);
     declarations.update(replicas.all(), fences, probes.cards());
-    around.placement.exclude(unfitBesideRelease04());
     report(nowNanos);
-  }
-
-  /**
-   * Returns the IPs whose election this host must leave. Release 0.4 reads no fitness, so its
-   * primary would hand over to a host that refuses the promotion, and no host would serve.
-   */
-  private Set<ServiceIp> unfitBesideRelease04() {
-    if (peers.all().stream().noneMatch(peer -> peer.isMember() && !peer.knowsTerms())) {
-      return Set.of();
-    }
-    return replicas.all().stream()
-        .filter(it -> !it.report().fitness().allowsPromotion())
-        .flatMap(it -> it.ips().stream())
-        .collect(Collectors.toSet());
   }
 
   private void report(long nowNanos) {
     if (terms.isFailing(nowNanos)) {
       findings.diskFails();
+    } else if (!terms.isDurable() && !replicas.all().isEmpty()) {
+      findings.lacksStateFolder();
     }
     if (replicas.all().stream().anyMatch(it -> it.declared().candidate())) {
       peers.all().stream()
@@ -531,9 +541,9 @@ public final class Primaries implements ElectionPart, FieldSource {
     return unfit;
   }
 
-  /** Returns the roles as release 0.4 reads them, or null without a service that has a primary. */
-  public @Nullable HeldIps heldIps() {
-    return declarations.heldIps();
+  /** Returns the IPs that this host must not announce; the same set until it changes. */
+  public Set<ServiceIp> unserved() {
+    return gate.unserved();
   }
 
   /** Whether a drain must wait, because the successor needs the result of a demotion. */

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param partial whether entries are missing, because the speaker has just started or has no room
  * @param fences whether the host has a fence command
- * @param fenced the missing hosts that this one has just switched off
+ * @param fenced the hosts that this one has just switched off, or for which the operator has
+ *     confirmed a stop
  * @param services the {@link #key} of the service of each IP; 0 if the host only votes for it
  */
 public record PrimaryField(
@@ -141,8 +142,16 @@ public record PrimaryField(
       boolean fits;
       try {
         report(entry.report());
-        out.putInt((int) (entry.delayNanos() / MILLI)).put(number(entry.obstacle()));
-        out.put(bits(entry.candidate(), entry.lagging(), entry.wish().forced()));
+        out.putInt((int) (entry.delayNanos() / MILLI)).put(number(entry.obstacle().onWire()));
+        ReplicaReport.Copies copies = entry.report().copies();
+        out.put(
+            bits(
+                entry.candidate(),
+                entry.lagging(),
+                entry.wish().forced(),
+                copies.follows(),
+                copies.alone(),
+                copies.limitsFencing()));
         name(entry.wish().host());
         fits = IpListCodec.write(out, ips) == ips.size();
         ips.forEach(ip -> out.putInt(services.getOrDefault(ip, 0)));
@@ -210,31 +219,35 @@ public record PrimaryField(
     }
 
     private Declared entry() {
-      ReplicaReport report = report();
-      long delayNanos = Integer.toUnsignedLong(in.getInt()) * MILLI;
-      PromotionObstacle.Reason obstacle = oneOf(PromotionObstacle.Reason.values());
-      byte flags = in.get();
-      var wish = new Wish(name(), isSet(flags, 2));
-      return new Declared(report, delayNanos, isSet(flags, 0), isSet(flags, 1), obstacle, wish);
-    }
-
-    private ReplicaReport report() {
       Role role = oneOf(Role.values());
       Fitness fitness = oneOf(Fitness.values());
       byte flags = in.get();
-      return new ReplicaReport(
-          role,
-          fitness,
-          isSet(flags, 0),
-          term(),
-          in.getLong(),
-          new ReplicaReport.Vote(term(), in.getLong(), isSet(flags, 1)),
-          term(),
-          in.getLong(),
-          isSet(flags, 2),
-          isSet(flags, 3),
-          isSet(flags, 4),
-          isSet(flags, 5));
+      Term bid = term();
+      long token = in.getLong();
+      var vote = new ReplicaReport.Vote(term(), in.getLong(), isSet(flags, 1));
+      Term served = term();
+      long copy = in.getLong();
+      long delayNanos = Integer.toUnsignedLong(in.getInt()) * MILLI;
+      PromotionObstacle.Reason obstacle = oneOf(PromotionObstacle.Reason.values()).onWire();
+      byte more = in.get();
+      var report =
+          new ReplicaReport(
+              role,
+              fitness,
+              isSet(more, 0),
+              isSet(flags, 0),
+              bid,
+              token,
+              vote,
+              served,
+              copy,
+              isSet(flags, 2),
+              isSet(flags, 3),
+              isSet(flags, 4),
+              isSet(flags, 5),
+              new ReplicaReport.Copies(isSet(more, 3), isSet(more, 4), isSet(more, 5)));
+      var wish = new Wish(name(), isSet(more, 2));
+      return new Declared(report, delayNanos, isSet(more, 1), obstacle, wish);
     }
 
     private Term term() {

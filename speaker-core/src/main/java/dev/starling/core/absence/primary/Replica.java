@@ -8,12 +8,14 @@ import dev.starling.core.absence.primary.protocol.PromotionObstacle;
 import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.State;
+import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.core.ownership.placement.Takeover;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +39,14 @@ final class Replica {
   /** After the promotion the wish lasts until all members rank the new primary first anyway. */
   private static final long SETTLE_NANOS = 2_000_000_000L;
 
+  /** The operator's word for a standby counts this long. The command waits for its effect. */
+  private static final long REJOIN_NANOS = 5_000_000_000L;
+
   final Orders orders;
+  final StandbyChanges standbyChanges = new StandbyChanges();
   private List<ServiceIp> ips;
   private @Nullable ServicePlan service;
-  private Takeover takeover = Takeover.AT_ONCE;
+  private ServiceRule rule = ServiceRule.NONE;
   private int key;
   private boolean together;
   private Decision decision;
@@ -50,36 +56,46 @@ final class Replica {
    */
   private final boolean mayInherit;
 
+  /** Whether it continues the replica of a speaker that has ended for a planned restart. */
+  private final boolean restarted;
+
   private Declared declared;
+  private long rejoinEndNanos = Instants.NEVER;
   private Wish wish = Wish.NONE;
   private long wishEndNanos;
 
   /** The members when the operator asked for the move. */
   private Set<String> wishMembers = Set.of();
 
-  Replica(String node, List<ServiceIp> ips, State state, boolean mayInherit) {
-    this(ips, Decision.atStart(state), new Orders(node), mayInherit);
+  Replica(String node, List<ServiceIp> ips, State state, boolean mayInherit, boolean restarted) {
+    this(ips, Decision.atStart(state), new Orders(node), mayInherit, restarted);
   }
 
-  private Replica(List<ServiceIp> ips, Decision decision, Orders orders, boolean mayInherit) {
+  private Replica(
+      List<ServiceIp> ips,
+      Decision decision,
+      Orders orders,
+      boolean mayInherit,
+      boolean restarted) {
     this.ips = ips;
     this.decision = decision;
     this.orders = orders;
     this.mayInherit = mayInherit;
-    declared = Declared.of(decision.report(), 0, /* candidate= */ false);
+    this.restarted = restarted;
+    declared = Declared.of(decision.report());
   }
 
   /** Returns a copy for one part of a service that an edit has split. */
   Replica copy() {
-    return new Replica(ips, decision, orders.copy(), mayInherit);
+    return new Replica(ips, decision, orders.copy(), mayInherit, restarted);
   }
 
-  void configure(List<ServiceIp> next, ServicePlan plan, Takeover settings, boolean isWhole) {
+  void configure(List<ServiceIp> next, ServicePlan plan, ServiceRule settings, boolean isWhole) {
     key = PrimaryField.key(plan.name());
     together = isWhole;
     ips = next;
     service = plan;
-    takeover = settings;
+    rule = settings;
   }
 
   /** Leaves a host that only votes, once it has been demoted. */
@@ -111,7 +127,25 @@ final class Replica {
   }
 
   Takeover takeover() {
-    return takeover;
+    return rule.takeover();
+  }
+
+  /** Returns the settings on which the promotions depend. */
+  Facts.Service settings() {
+    if (service == null) {
+      return new Facts.Service(/* replicated= */ true, "", /* hasOnStandbyChange= */ false);
+    }
+    ServicePlan plan = service;
+    String preferred =
+        Objects.requireNonNullElse(rule.preference().nodes(), List.<String>of()).stream()
+            .filter(node -> plan.eligibility().of(node) != null)
+            .findFirst()
+            .orElse("");
+    return new Facts.Service(takeover().replicated(), preferred, takeover().hasOnStandbyChange());
+  }
+
+  boolean hasRestarted() {
+    return restarted;
   }
 
   boolean mayInherit() {
@@ -139,6 +173,14 @@ final class Replica {
     wishMembers = members;
     wish = next;
     wishEndNanos = nowNanos + WISH_NANOS;
+  }
+
+  void rejoin(long nowNanos) {
+    rejoinEndNanos = nowNanos + REJOIN_NANOS;
+  }
+
+  boolean isRejoining(long nowNanos) {
+    return rejoinEndNanos != Instants.NEVER && !Instants.hasCome(rejoinEndNanos, nowNanos);
   }
 
   boolean hasWish() {
@@ -177,12 +219,10 @@ final class Replica {
    */
   void decided(Decision next, Facts facts, PromotionObstacle.Reason obstacle) {
     decision = next;
-    String node = facts.self().name();
     declared =
         new Declared(
             withoutSpentTokens(next.report(), facts),
             facts.time().delayNanos(),
-            service != null && service.eligibility().of(node) != null,
             facts.application().standbyCheck() == Facts.StandbyCheck.FAILING,
             obstacle,
             wish);
@@ -195,6 +235,7 @@ final class Replica {
     return new ReplicaReport(
         it.role(),
         it.fitness(),
+        it.candidate(),
         it.chosen(),
         it.bid(),
         it.isActive() ? it.token() : 0,
@@ -205,6 +246,7 @@ final class Replica {
         it.sole(),
         it.healthy(),
         it.resumes(),
-        it.leaving());
+        it.leaving(),
+        it.copies());
   }
 }

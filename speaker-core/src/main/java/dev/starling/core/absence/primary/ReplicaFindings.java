@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the state of this host's primaries and standbys into words, for the status and the log. It
@@ -40,11 +39,11 @@ final class ReplicaFindings {
 
   private static final long MARGIN_NANOS = 1_000_000_000L;
 
-  private static final String REPAIR_DISK =
+  static final String REPAIR_DISK =
       "Repair the disk of the state folder, or free space on it. The log has the error.";
 
   private final String node;
-  private final Fences fences;
+  private final PromotionBlocks blocks;
 
   /** Since when each condition has held, by a key of its kind and its service. */
   private Map<String, Long> sinceNanos = new HashMap<>();
@@ -58,7 +57,7 @@ final class ReplicaFindings {
 
   ReplicaFindings(String node, Fences fences) {
     this.node = node;
-    this.fences = fences;
+    blocks = new PromotionBlocks(node, fences);
   }
 
   void begin() {
@@ -88,7 +87,12 @@ final class ReplicaFindings {
   }
 
   /** Judges one replica after its step. */
-  void add(Replica replica, Facts facts, Elections.Result election, long nowNanos) {
+  void add(
+      Replica replica,
+      Facts facts,
+      Elections.Result election,
+      List<String> answering,
+      long nowNanos) {
     ServicePlan service = replica.service();
     if (service == null) {
       return;
@@ -105,7 +109,8 @@ final class ReplicaFindings {
               word(state.role()),
               term.number(),
               term.number() == 0 ? "" : term.holder(),
-              unfit);
+              unfit,
+              answering);
       byService.merge(name, own, (first, _) -> state.role().mayWrite() ? own : first);
     }
     if (state.commands().undemoted() && state.role().mayWrite()) {
@@ -116,10 +121,10 @@ final class ReplicaFindings {
       found.add(promotionFailed(name));
     }
     if (!unfit.isEmpty() && served && recordCondition("unfit " + name, PATIENCE_NANOS, nowNanos)) {
-      found.add(standbyUnfit(name, unfit));
+      found.add(standbyUnfit(replica, name, unfit));
     }
     if (election.winner().equals(node) && !state.role().leads()) {
-      Problem blocked = blocked(replica, name, unfit);
+      Problem blocked = blocks.of(replica, name, unfit);
       if (recordCondition("blocked " + name, facts.time().delayNanos() + MARGIN_NANOS, nowNanos)
           && blocked != null) {
         found.add(blocked);
@@ -141,7 +146,7 @@ final class ReplicaFindings {
       return "it may have missed a promotion";
     }
     return switch (replica.report().fitness()) {
-      case OUTDATED -> "it has not been a working standby since the last promotion";
+      case OUTDATED -> outdated(replica);
       case BEHIND -> "its standby check fails";
       case NO_DISK -> "it cannot store its term";
       case FAILING ->
@@ -152,11 +157,20 @@ final class ReplicaFindings {
     };
   }
 
+  private static String outdated(Replica replica) {
+    if (replica.report().served().number() == 0) {
+      return "nothing shows that it has the newest data";
+    }
+    return replica.takeover().checksStandby()
+        ? "it has not been a working standby in the present term"
+        : "it may lack writes, and the service has no standby check";
+  }
+
   private static Problem demotionFailed(String service) {
     return ProblemCode.DEMOTION_FAILED.of(
         "onRelease of service %s has failed, so its application may still be the primary here. No other node is promoted meanwhile."
             .formatted(service),
-        "Read the command's error in this node's log, and repair the command or stop the application. Then repeat the drain or the move.");
+        "Read the command's error in this node's log, and repair its cause. Or stop the application here, and run `starling promote --force` on the standby.");
   }
 
   private static Problem promotionFailed(String service) {
@@ -166,73 +180,30 @@ final class ReplicaFindings {
         "Read the command's error in this node's log, and repair its cause. The command is repeated, and another fit node gets its turn after three attempts.");
   }
 
-  private static Problem standbyUnfit(String service, String why) {
+  private static Problem standbyUnfit(Replica replica, String service, String why) {
+    String remedy =
+        "Make its application a standby of the present primary, so that all its checks pass.";
+    if (!replica.takeover().checksStandby() && replica.report().fitness() == Fitness.OUTDATED) {
+      remedy =
+          "Once its application is a standby that has caught up, run `starling rejoin %s` here. A check with `when: standby` does that by itself. If the hosts have no data of their own, set `replicated: false`."
+              .formatted(service);
+    }
     return ProblemCode.STANDBY_UNFIT.of(
         "This node would not be promoted for service %s, because %s.".formatted(service, why),
-        "Make its application a standby of the present primary, so that all its checks pass. If only onClaim starts the application, give its check `when: owner`.");
-  }
-
-  /** Returns null if the promotion only waits for a command, or another problem explains it. */
-  private @Nullable Problem blocked(Replica replica, String service, String unfit) {
-    String peer = replica.decision().obstacle().peer();
-    String force =
-        "To accept the loss of the newest writes, run `starling move %s %s --force`."
-            .formatted(service, node);
-    if (replica.report().fitness() == Fitness.NO_DISK) {
-      return blocked(service, unfit, REPAIR_DISK);
-    }
-    if (!replica.report().fitness().allowsPromotion()) {
-      return blocked(service, unfit, "Start the host that was the primary last. " + force);
-    }
-    String promote = "If the missing nodes are switched off, run `starling promote` here.";
-    return switch (replica.declared().obstacle()) {
-      case NO_QUORUM ->
-          blocked(
-              service,
-              "its side has no quorum",
-              "Start the missing nodes, or repair the network. " + promote);
-      case TIE_LOST ->
-          blocked(
-              service,
-              "it has been off or cut off, and a missing node may have been the primary meanwhile",
-              "Start the missing nodes, or repair the network. If they are lost with their newest writes, run `starling promote` here.");
-      case NO_TIEBREAKER ->
-          blocked(service, "it cannot tell whether " + peer + " is dead or only cut off", promote);
-      case HOST_ANSWERS ->
-          blocked(
-              service,
-              "the host " + peer + " still answers, and its speaker has not confirmed a demotion",
-              "Restart the speaker on "
-                  + peer
-                  + " or repair the path to it, or switch that host off.");
-      case FENCE ->
-          fences.isTrying(peer)
-              ? null
-              : blocked(
-                  service,
-                  "the fence command has not switched " + peer + " off",
-                  "Read the command's error in this node's log, or repair the path to "
-                      + peer
-                      + ". "
-                      + promote);
-      case NONE, SILENCE, DEMOTION, DEMOTION_FAILED, UNFIT, TERM -> null;
-    };
-  }
-
-  private static Problem blocked(String service, String why, String remedy) {
-    // Meaning (problems 4): This is the problem `promotion_blocked`. The service has no primary and
-    // is down, because a promotion could cause a split brain or lose writes. With `its side has no
-    // quorum`, this node does not reach more than half of the nodes.
-    // Remedy: Start the missing nodes, or repair the network. The rest of the line says how to
-    // force a promotion, and when that is safe.
-    return ProblemCode.PROMOTION_BLOCKED.of(
-        "This node is not promoted for service %s, because %s.".formatted(service, why), remedy);
+        remedy);
   }
 
   void diskFails() {
     found.add(
         ProblemCode.TERM_NOT_STORED.of(
             "This node cannot write its term file, so it would not be promoted.", REPAIR_DISK));
+  }
+
+  void lacksStateFolder() {
+    found.add(
+        ProblemCode.TERM_NOT_STORED.of(
+            "This node has no state folder, so a boot makes it forget which host was the primary last.",
+            "Set STARLING_STATE_DIR to a folder that outlasts a boot, and restart the speaker."));
   }
 
   void fieldIsTooLarge() {

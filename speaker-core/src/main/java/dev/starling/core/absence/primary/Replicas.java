@@ -6,7 +6,6 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.absence.primary.protocol.State;
 import dev.starling.core.ownership.placement.ServiceRule;
-import dev.starling.core.ownership.placement.Takeover;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,7 +51,8 @@ final class Replicas {
   /** The IPs that the previous speaker has served until its planned restart. */
   private Set<ServiceIp> restored = Set.of();
 
-  private boolean planned;
+  /** Whether the next plan is the first after a planned restart. */
+  private boolean restarted;
 
   Replicas(String node, StoredTerms terms) {
     this.node = node;
@@ -61,6 +61,7 @@ final class Replicas {
 
   void restore(RestartState state) {
     restored = Set.copyOf(state.owned());
+    restarted = true;
   }
 
   List<Replica> all() {
@@ -71,34 +72,50 @@ final class Replicas {
     return byIp.get(ip);
   }
 
+  /** Returns the replicas of a service. A voter has no name for it, and asks the peers' fields. */
+  List<Replica> named(String service, Collection<KnownPeer> peers) {
+    int key = PrimaryField.key(service);
+    Set<ServiceIp> ips = new HashSet<>();
+    peers.forEach(peer -> ips.addAll(peer.ipsOf(key)));
+    return all.stream()
+        .filter(
+            it ->
+                it.key() == key
+                    || (it.service() == null && it.ips().stream().anyMatch(ips::contains)))
+        .toList();
+  }
+
   void plan(Event.PlanChanged changed) {
     List<Replica> next = new ArrayList<>();
     Set<Replica> used = new HashSet<>();
-    Set<ServiceIp> ordinary = new HashSet<>();
     Set<ServiceIp> listed = new HashSet<>();
-    changed.plan().services().forEach(service -> listed.addAll(service.ips()));
+    Set<ServiceIp> ordinary = new HashSet<>();
+    for (ServicePlan service : changed.plan().services()) {
+      listed.addAll(service.ips());
+      if (!changed.placement().takeover(service.name()).promotes()) {
+        ordinary.addAll(service.ips());
+      }
+    }
+    terms.plan(changed.plan().expected(), ordinary);
     Map<Integer, Replica> renumbered = new HashMap<>();
     all.stream()
         .filter(it -> it.isWhole() && it.ips().stream().noneMatch(listed::contains))
         .forEach(it -> renumbered.put(it.key(), it));
     for (ServicePlan service : changed.plan().services()) {
-      Takeover takeover = changed.placement().takeover(service.name());
-      if (!takeover.promotes()) {
-        ordinary.addAll(service.ips());
+      ServiceRule rule =
+          changed.placement().services().getOrDefault(service.name(), ServiceRule.NONE);
+      if (!rule.takeover().promotes()) {
         continue;
       }
-      boolean together =
-          changed.placement().services().getOrDefault(service.name(), ServiceRule.NONE).leader()
-              != null;
+      boolean whole = rule.leader() != null || service.ips().size() == 1;
+      int key = whole ? PrimaryField.key(service.name()) : 0;
       List<List<ServiceIp>> units =
-          together
+          whole
               ? List.of(List.copyOf(service.ips()))
               : service.ips().stream().map(List::of).toList();
       for (List<ServiceIp> ips : units) {
-        Replica replica =
-            continued(
-                ips, together ? renumbered.get(PrimaryField.key(service.name())) : null, used);
-        replica.configure(ips, service, takeover, together);
+        Replica replica = continued(ips, key, renumbered.get(key), used);
+        replica.configure(ips, service, rule, whole);
         next.add(replica);
       }
     }
@@ -114,19 +131,18 @@ final class Replicas {
     all = next;
     byIp.clear();
     all.forEach(replica -> replica.ips().forEach(ip -> byIp.put(ip, replica)));
-    if (!planned) {
-      planned = true;
-      new TreeSet<>(terms.ips()).forEach(this::voteFor);
-      restored = Set.of();
-    }
+    restored = Set.of();
+    restarted = false;
   }
 
   /**
    * Returns the replica that has had one of the IPs, or a new one.
    *
+   * @param key that of the service's name, or 0 for a part of a service
    * @param renumbered the replica of the same name, if an edit has replaced all its IPs
    */
-  private Replica continued(List<ServiceIp> ips, @Nullable Replica renumbered, Set<Replica> used) {
+  private Replica continued(
+      List<ServiceIp> ips, int key, @Nullable Replica renumbered, Set<Replica> used) {
     List<Replica> earlier =
         Stream.concat(Stream.ofNullable(renumbered), ips.stream().map(byIp::get))
             .filter(Objects::nonNull)
@@ -134,42 +150,45 @@ final class Replicas {
     Replica best = earlier.stream().max(GRAVITY).orElse(null);
     boolean shared = used.contains(best);
     used.addAll(earlier);
+    Memory stored = terms.initial(ips, key);
     if (best == null) {
-      Memory memory = terms.initial(ips);
       // The restart file also lists an IP that has had no owner since this host's demotion.
-      boolean servedOn = memory.token() != 0 && ips.stream().anyMatch(restored::contains);
-      boolean watching = memory.equals(Memory.NONE) || servedOn;
-      return new Replica(node, ips, State.atStart(node, memory, watching), !terms.knows(ips));
+      boolean servedOn = stored.token() != 0 && ips.stream().anyMatch(restored::contains);
+      State start = State.atStart(node, stored, stored.isBlank() || servedOn);
+      return new Replica(node, ips, start, stored.equals(Memory.NONE), restarted);
     }
     State state = best.state();
     if (best.service() == null && !state.role().mayWrite()) {
       // The host has only voted so far, and knows nothing of its application.
-      State start = State.atStart(node, state.memory(), state.watch() == State.Watch.KEPT);
-      return new Replica(node, ips, start, /* mayInherit= */ true);
+      boolean older = state.memory().promised().number() < stored.promised().number();
+      Memory memory = older ? stored.withToken(0) : state.memory();
+      State start = State.atStart(node, memory, state.watch() == State.Watch.KEPT);
+      return new Replica(node, ips, start, /* mayInherit= */ true, /* restarted= */ false);
     }
     return shared ? best.copy() : best;
   }
 
   private void voteFor(ServiceIp ip) {
     if (!byIp.containsKey(ip)) {
-      Memory memory = terms.initial(List.of(ip)).withToken(0);
-      State state = State.atStart(node, memory, memory.equals(Memory.NONE));
-      var replica = new Replica(node, List.of(ip), state, /* mayInherit= */ false);
+      Memory memory = terms.initial(List.of(ip), /* key= */ 0).withToken(0);
+      State state = State.atStart(node, memory, memory.isBlank());
+      var replica =
+          new Replica(node, List.of(ip), state, /* mayInherit= */ false, /* restarted= */ false);
       all.add(replica);
       byIp.put(ip, replica);
     }
   }
 
-  /** Begins to vote for the members' services, and forgets a service that no host has. */
+  /** Begins to vote for the members' services, and ends the replica of one that no host has. */
   void follow(Collection<KnownPeer> peers) {
     Set<ServiceIp> wanted = new TreeSet<>();
     for (KnownPeer peer : peers) {
       peer.currentField().entries().entrySet().stream()
-          .filter(each -> each.getValue().candidate())
+          .filter(each -> each.getValue().report().candidate())
           .forEach(each -> wanted.add(each.getKey()));
     }
     wanted.forEach(this::voteFor);
-    if (peers.stream().allMatch(peer -> peer.isFullyKnown() && peer.knowsTerms())) {
+    if (peers.stream().allMatch(KnownPeer::isFullyKnown)) {
       Predicate<Replica> unused =
           it ->
               it.service() == null

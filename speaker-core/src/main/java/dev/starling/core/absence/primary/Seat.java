@@ -6,7 +6,6 @@ import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.Successors;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,22 +35,18 @@ record Seat(
    * Derives the seat.
    *
    * @param members the entries of all members, this host included
-   * @param termless those of them that run release 0.4
    */
-  static Seat of(Replica replica, SortedMap<String, Declared> members, Set<String> termless) {
+  static Seat of(Replica replica, SortedMap<String, Declared> members) {
     Map<String, ReplicaReport> reports = new HashMap<>();
     members.forEach((host, entry) -> reports.put(host, entry.report()));
-    Successors successors =
-        termless.isEmpty() ? Successors.of(reports, wish(members).host()) : byRelease04(reports);
+    Successors successors = Successors.of(reports, wish(members).host());
     boolean failed = reports.values().stream().anyMatch(it -> it.role() == Role.UNDEMOTED);
     Map<String, Silence> objections = new HashMap<>();
     Set<String> unable = new HashSet<>();
     members.forEach(
         (host, entry) -> {
           ReplicaReport report = entry.report();
-          boolean leads =
-              termless.contains(host) ? report.role().mayWrite() : report.role().leads();
-          if (entry.candidate() && !leads) {
+          if (entry.candidate() && !report.role().leads()) {
             objections.put(host, objection(entry, failed));
             if (!report.fitness().allowsPromotion()
                 || (entry.lagging() && !report.served().isHeldBy(host))) {
@@ -72,21 +67,6 @@ record Seat(
         .orElse(Wish.NONE);
   }
 
-  /** All members must elect one host, and release 0.4 only prefers an undemoted primary. */
-  private static Successors byRelease04(Map<String, ReplicaReport> reports) {
-    List<String> writers =
-        reports.entrySet().stream()
-            .filter(it -> it.getValue().role().mayWrite())
-            .map(Map.Entry::getKey)
-            .toList();
-    boolean resumes =
-        writers.size() == 1
-            && reports.values().stream()
-                .anyMatch(
-                    it -> it.role() == Role.UNDEMOTED || (it.role().mayWrite() && it.resumes()));
-    return resumes ? new Successors(Set.copyOf(writers), Set.of(), Set.of()) : Successors.ANY;
-  }
-
   private static Silence objection(Declared entry, boolean demotionFailed) {
     if (!entry.report().fitness().allowsPromotion()) {
       return Silence.NO_FIT_STANDBY;
@@ -94,9 +74,9 @@ record Seat(
     return switch (entry.obstacle()) {
       case NONE, DEMOTION -> demotionFailed ? Silence.DEMOTION_FAILED : Silence.AWAITING_DEMOTION;
       case NO_QUORUM, NO_TIEBREAKER -> Silence.NO_MAJORITY;
-      case TIE_LOST -> Silence.MAY_BE_OUTDATED;
+      case TIE_LOST, NO_RECORD, LACKS_SERVICE -> Silence.MAY_BE_OUTDATED;
       case SILENCE -> Silence.AWAITING_OWNER;
-      case HOST_ANSWERS -> Silence.PRIMARY_UNCONFIRMED;
+      case HOST_ANSWERS, UNLISTED -> Silence.PRIMARY_UNCONFIRMED;
       case FENCE -> Silence.AWAITING_FENCE;
       case DEMOTION_FAILED -> Silence.DEMOTION_FAILED;
       case UNFIT -> Silence.NO_FIT_STANDBY;

@@ -84,6 +84,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   private Set<String> staleNodes = Set.of();
   private Set<ServiceIp> joining = Set.of();
   private Set<ServiceIp> unproven = Set.of();
+  private Set<ServiceIp> silent = Set.of();
   private boolean graceful;
   private boolean used;
   private boolean fromFile;
@@ -151,6 +152,12 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
     key = unjoined.equals(joining) && unprobed.equals(unproven) ? key : null;
     joining = unjoined;
     unproven = unprobed;
+  }
+
+  @Override
+  public void keepSilent(Set<ServiceIp> ips) {
+    key = ips.equals(silent) ? key : null;
+    silent = ips;
   }
 
   public boolean announces(ServiceIp ip) {
@@ -245,6 +252,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
               facts,
               next.owned().keySet(),
               reserved,
+              silent,
               ip -> joining.contains(ip) || unproven.contains(ip)),
           nowNanos);
       key = currentKey();

@@ -61,6 +61,7 @@ final class RouteSelection {
    * The rest of what a selection depends on.
    *
    * @param checked whether a peer may have health checks; only a settings file has them
+   * @param silent the IPs of the services whose primary this node is not, or not yet
    * @param joining tests whether this node could not pass on open connections yet, or awaits its
    *     probes
    */
@@ -70,6 +71,7 @@ final class RouteSelection {
       Facts facts,
       Set<ServiceIp> owned,
       Set<ServiceIp> reserved,
+      Set<ServiceIp> silent,
       Predicate<ServiceIp> joining) {}
 
   private final LocalRank rank;
@@ -194,10 +196,13 @@ final class RouteSelection {
    * withdraws nothing. A unique IP needs the lease, and overlaps only in a drain, as on layer 2.
    */
   private String withheldFromOwner(RoutedService service, ServiceIp ip, Inputs in, long nowNanos) {
+    boolean silent = in.silent.contains(ip);
     if (in.facts.lease && in.owned.contains(ip)) {
-      return ANNOUNCED;
+      return silent ? "joining" : ANNOUNCED;
     }
-    if (announced.contains(ip) && (!service.unique() || (in.facts.draining && in.facts.lease))) {
+    if (!silent
+        && announced.contains(ip)
+        && (!service.unique() || (in.facts.draining && in.facts.lease))) {
       dependsOnPeers = true;
       if (!peers.isAnnounced(ip) && lost.countDown(ip, SUCCESSOR_NANOS, nowNanos) > 0) {
         return ANNOUNCED;

@@ -69,6 +69,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
 
   private Assignment assignment = Assignment.NONE;
   private Set<ServiceIp> withheld = Set.of();
+  private Set<ServiceIp> silent = Set.of();
   private Set<String> staleNodes = Set.of();
   private Map<String, Map<ServiceIp, MacAddress>> proxied = Map.of();
   private boolean draining;
@@ -144,6 +145,12 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     }
     answersAreStale |= !ips.equals(withheld);
     withheld = ips;
+  }
+
+  @Override
+  public void keepSilent(Set<ServiceIp> ips) {
+    answersAreStale |= !ips.equals(silent);
+    silent = ips;
   }
 
   @Override
@@ -417,6 +424,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       answersAreStale = false;
       SortedMap<ServiceIp, SortedSet<String>> ready = ownedLinks(configuration::linksOf);
       withheld.forEach(ip -> ready.remove(ip));
+      silent.forEach(ip -> ready.remove(ip));
       handover.taken().forEach(ip -> ready.remove(ip));
       if (announcer.answer(LinkIps.of(segment.usableLinks(), ready), nowNanos)) {
         answersChangedNanos = nowNanos;

@@ -69,6 +69,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
   private List<PendingRoute> pending = List.of();
   private List<Problem> problems = List.of();
   private @Nullable List<ServiceIp> ownedBefore;
+  private Set<ServiceIp> silent = Set.of();
   private Duration stopLimit = Duration.ZERO;
   private boolean hasSettled;
   private boolean minority;
@@ -203,6 +204,11 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
   }
 
   @Override
+  public void keepSilent(Set<ServiceIp> unserved) {
+    silent = unserved;
+  }
+
+  @Override
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
     if (ips.isEmpty() && reports.isEmpty()) {
       return;
@@ -227,7 +233,10 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
   private void callIfDue(ProvidedIp each, long nowNanos, StepEffects out) {
     long dueNanos = each.dueNanos(minority, ips.size());
     boolean entitled = each.isOwned() && step.hasLease() && !local.drain().isDraining();
-    if (!entitled || dueNanos == Instants.NEVER || running.contains(each.ip)) {
+    if (!entitled
+        || silent.contains(each.ip)
+        || dueNanos == Instants.NEVER
+        || running.contains(each.ip)) {
       return;
     }
     dueNanos = minority ? Instants.later(dueNanos, step.viewNanos() + MINORITY_NANOS) : dueNanos;

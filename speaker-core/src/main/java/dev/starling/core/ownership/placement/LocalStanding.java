@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,6 @@ final class LocalStanding {
   private PlacementRules rules = PlacementRules.NONE;
   private @Nullable Plan plan;
   private Damped damped = Damped.NONE;
-  private Set<ServiceIp> excluded = Set.of();
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
   private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
@@ -134,13 +132,6 @@ final class LocalStanding {
     return true;
   }
 
-  /** Sets the IPs that this node must not win, and returns whether that is a change. */
-  boolean exclude(Set<ServiceIp> next) {
-    boolean changed = !next.equals(excluded);
-    excluded = next;
-    return changed;
-  }
-
   private ServiceRule ruleOf(ServicePlan service) {
     return rules.services().getOrDefault(service.name(), ServiceRule.NONE);
   }
@@ -191,7 +182,6 @@ final class LocalStanding {
                         it ->
                             new Standing.Entry(
                                 it.bid().withProbe(probeOf(each)), it.together(), it.ips())))
-        .flatMap(this::withExclusions)
         .forEach(entries::add);
     var byService =
         new Holds.Election(
@@ -205,20 +195,6 @@ final class LocalStanding {
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
     cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
     return standing;
-  }
-
-  /** Splits an entry into its excluded IPs and the others. */
-  private Stream<Standing.Entry> withExclusions(Standing.Entry entry) {
-    List<ServiceIp> out = entry.ips().stream().filter(excluded::contains).toList();
-    if (out.isEmpty()) {
-      return Stream.of(entry);
-    }
-    List<ServiceIp> others = entry.ips().stream().filter(ip -> !excluded.contains(ip)).toList();
-    var refusal = new Bid(ServiceHealth.EXCLUDED, /* stable= */ false, entry.bid().preference());
-    return Stream.of(
-            new Standing.Entry(refusal, entry.together(), out),
-            new Standing.Entry(entry.bid(), entry.together(), others))
-        .filter(it -> !it.ips().isEmpty());
   }
 
   /**

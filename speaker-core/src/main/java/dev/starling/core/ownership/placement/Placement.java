@@ -245,11 +245,6 @@ public final class Placement implements Part, FieldSource {
     ownIsStale |= local.damp(next);
   }
 
-  /** Sets the IPs that this node must not win whatever its health, for the next {@link #update}. */
-  public void exclude(Set<ServiceIp> ips) {
-    ownIsStale |= local.exclude(ips);
-  }
-
   /** Sets whether the plan has an {@link Allotter} work, so that the peers' standings matter. */
   public void expectAllotment(boolean expected) {
     expectsAllotment = expected;

@@ -9,17 +9,26 @@ package dev.starling.core.ownership.placement;
  *
  * @param delayNanos how long the IPs wait for an owner that has left the view without a word
  * @param promotes whether {@code onClaim} makes a primary, which needs a quorum
+ * @param replicated whether each host has a copy of the data, which can fall behind
+ * @param hasOnStandbyChange whether the primary tells its application when it is the only copy
  * @param checksStandby whether a check with {@code when: standby} tells if a standby is fit
  * @param checkLagNanos how long the checks of a primary may take to notice that its application has
  *     died; 0 without such checks, and for a service without a primary
  */
 public record Takeover(
-    long delayNanos, boolean promotes, boolean checksStandby, long checkLagNanos) {
+    long delayNanos,
+    boolean promotes,
+    boolean replicated,
+    boolean hasOnStandbyChange,
+    boolean checksStandby,
+    long checkLagNanos) {
   /** The winner of the election claims at once. */
   public static final Takeover AT_ONCE =
       new Takeover(
           /* delayNanos= */ 0,
           /* promotes= */ false,
+          /* replicated= */ false,
+          /* hasOnStandbyChange= */ false,
           /* checksStandby= */ false,
           /* checkLagNanos= */ 0);
 

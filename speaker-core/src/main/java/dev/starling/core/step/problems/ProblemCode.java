@@ -327,17 +327,19 @@ public enum ProblemCode implements ProblemKind {
   /**
    * This standby [would not be promoted](../guides/primary.md#a-fit-standby) if the primary failed.
    * Make its application a working standby of the present primary, so that all its checks pass.
+   * Without a standby check, then run `starling rejoin`.
    */
   STANDBY_UNFIT(Topic.SPEAKER, Severity.WARNING),
   /**
-   * This node cannot write the file in which it records promotions, so it would not be promoted.
-   * Free or repair the disk of its state folder.
+   * This node cannot keep its record of promotions. If it cannot write the file, it would not be
+   * promoted: free or repair the disk of its state folder. If it has no such folder, a boot loses
+   * the record: set `STARLING_STATE_DIR`.
    */
   TERM_NOT_STORED(Topic.SPEAKER, Severity.FAILURE),
   /**
    * [`onRelease` has failed](../guides/primary.md#a-failed-demotion) on the old primary, which may
    * still accept writes, so no other node is promoted. Read the error in its log, and repair the
-   * command or stop the application.
+   * command. Or stop the application, and run `starling promote --force` on the standby.
    */
   DEMOTION_FAILED(Topic.SPEAKER, Severity.WARNING),
   /**

@@ -16,7 +16,6 @@ class HeldIpsFuzzTest {
     HeldIps read = HeldIps.parse(field);
 
     if (read != null) {
-      assertThat(read.partial()).isEqualTo(bytes[0] != 0);
       assertThat(HeldIps.parse(read.encode())).isEqualTo(read);
     } else {
       assertThat(length < 2 || bytes[1] != 0).as("a field without groups is refused").isTrue();

@@ -30,6 +30,7 @@ class PrimaryFieldTest {
             Role.PRIMARY,
             Fitness.FIT,
             true,
+            true,
             Term.NONE,
             -term,
             vote,
@@ -38,9 +39,10 @@ class PrimaryFieldTest {
             true,
             true,
             false,
-            false);
+            false,
+            ReplicaReport.Copies.NONE);
     return new Declared(
-        report, 3_000_000_000L, true, false, PromotionObstacle.Reason.NONE, new Wish("n2", true));
+        report, 3_000_000_000L, false, PromotionObstacle.Reason.NONE, new Wish("n2", true));
   }
 
   private static PrimaryField field(int services, IntUnaryOperator term) {

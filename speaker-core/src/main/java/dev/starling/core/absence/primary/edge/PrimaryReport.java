@@ -1,6 +1,5 @@
 package dev.starling.core.absence.primary.edge;
 
-import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
 import java.util.Map;
 
@@ -26,11 +25,11 @@ public sealed interface PrimaryReport {
    * The term file at the speaker's start, before the first plan. The tokens of an earlier boot are
    * 0.
    *
-   * @param damaged whether a file exists and cannot be read, so that promotions may be forgotten
+   * @param records empty if there is no file, or it cannot be read
+   * @param durable false if the speaker has no folder that outlasts a boot
    * @param secret a random number, from which the speaker derives its tokens
    */
-  record Loaded(Map<ServiceIp, Memory> memories, boolean damaged, long secret)
-      implements PrimaryReport {}
+  record Loaded(TermRecords records, boolean durable, long secret) implements PrimaryReport {}
 
   /** The {@link PrimaryRequest.Store} of this version has reached the disk. */
   record Stored(long version) implements PrimaryReport {}
@@ -58,4 +57,13 @@ public sealed interface PrimaryReport {
    * @param forced whether the host is to be promoted even if it may lack writes
    */
   record MoveRequested(String service, String host, boolean forced) implements PrimaryReport {}
+
+  /** The operator has run {@code starling rejoin}: this host is a standby that has caught up. */
+  record RejoinRequested(String service) implements PrimaryReport {}
+
+  /** The operator vouches that the application has stopped wherever a demotion has failed. */
+  record StopConfirmed() implements PrimaryReport {}
+
+  /** The end of a {@link PrimaryRequest.StandbyChange}. */
+  record StandbyChangeEnded(long serial, boolean succeeded) implements PrimaryReport {}
 }

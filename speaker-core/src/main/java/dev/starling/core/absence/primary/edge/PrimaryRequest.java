@@ -1,9 +1,7 @@
 package dev.starling.core.absence.primary.edge;
 
-import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,7 @@ public sealed interface PrimaryRequest {
    * Replace the term file, and post {@link PrimaryReport.Stored} once a power cut cannot undo that.
    * A later request replaces one that still waits.
    */
-  record Store(long version, Map<ServiceIp, Memory> memories) implements PrimaryRequest {}
+  record Store(long version, TermRecords records) implements PrimaryRequest {}
 
   /**
    * Post each echo that has arrived since the last request as {@link PrimaryReport.EchoHeard}, and
@@ -34,6 +32,17 @@ public sealed interface PrimaryRequest {
    * PrimaryReport.Blocked}. A later request replaces one that still waits.
    */
   record Block(long version, Set<ServiceIp> ips) implements PrimaryRequest {}
+
+  /**
+   * Run the {@code onStandbyChange} of a service, and post {@link
+   * PrimaryReport.StandbyChangeEnded}.
+   *
+   * @param ready true if a standby copies again, and false if this primary is the only copy
+   */
+  record StandbyChange(long serial, String service, boolean ready) implements PrimaryRequest {}
+
+  /** Kill the command of a {@link StandbyChange}, because this host is being demoted. */
+  record CancelStandbyChange(long serial) implements PrimaryRequest {}
 
   /** Run the fence command for a peer, and post {@link PrimaryReport.FenceEnded}. */
   record Fence(String node) implements PrimaryRequest {}

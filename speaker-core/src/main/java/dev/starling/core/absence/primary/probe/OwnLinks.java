@@ -108,10 +108,6 @@ final class OwnLinks {
     return bind != null && link.ips().contains(bind);
   }
 
-  boolean isHeartbeatLinkWitnessed() {
-    return witnessed().anyMatch(this::isBound);
-  }
-
   /** Whether a probe of this address could be answered by another host than the peer. */
   boolean isAmbiguous(ServiceIp ip) {
     return serviceIps.contains(ip) || links.values().stream().anyMatch(it -> it.ips().contains(ip));

@@ -54,9 +54,9 @@ public final class PrimaryHostProbe {
     restart(nowNanos);
   }
 
-  /** Sets the address of the peer's speaker in this host's settings. */
+  /** Sets the address of the peer's speaker in this host's settings, if they still list it. */
   void locate(@Nullable ServiceIp configured) {
-    address = configured;
+    address = configured == null ? address : configured;
   }
 
   /** Takes what the peer has declared as a member. */

@@ -15,7 +15,6 @@ import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -92,16 +91,20 @@ public final class PrimaryHostProbes {
     links = new OwnLinks(table, checks);
   }
 
-  /** Returns the probe of a peer of the last plan. */
-  public PrimaryHostProbe of(String peer) {
-    return Objects.requireNonNull(hosts.get(peer), peer);
+  /** Returns the probe of a peer, which begins with the first call. */
+  public PrimaryHostProbe of(String peer, long nowNanos) {
+    PrimaryHostProbe host = hosts.computeIfAbsent(peer, _ -> new PrimaryHostProbe(links, nowNanos));
+    host.locate(addresses.get(peer));
+    return host;
   }
 
-  public void plan(Event.PlanChanged changed, Set<String> peers, long nowNanos) {
-    links.plan(changed);
+  /** Ends the probes of all other hosts. */
+  public void retain(Set<String> peers) {
     hosts.keySet().retainAll(peers);
-    peers.forEach(peer -> hosts.computeIfAbsent(peer, _ -> new PrimaryHostProbe(links, nowNanos)));
-    hosts.forEach((peer, host) -> host.locate(addresses.get(peer)));
+  }
+
+  public void plan(Event.PlanChanged changed) {
+    links.plan(changed);
   }
 
   public void record(Event event, long arrivedNanos, long nowNanos) {
@@ -204,7 +207,8 @@ public final class PrimaryHostProbes {
     if (!group.breaksTies || !group.hasMajority()) {
       return;
     }
-    List<PrimaryHostProbe> members = group.present.stream().sorted().map(this::of).toList();
+    List<PrimaryHostProbe> members =
+        group.present.stream().sorted().map(peer -> of(peer, nowNanos)).toList();
     boolean passed = members.stream().allMatch(PrimaryHostProbe::areAllCardsReachable);
     if (testedNanos == Instants.NEVER
         || nowNanos - testedNanos >= (passed ? TEST_NANOS : RETEST_NANOS)) {
@@ -224,10 +228,6 @@ public final class PrimaryHostProbes {
 
   public boolean hasWitness() {
     return links.witnessed().findAny().isPresent();
-  }
-
-  public boolean isHeartbeatLinkWitnessed() {
-    return links.isHeartbeatLinkWitnessed();
   }
 
   /** Returns the cards that this host declares. */

@@ -17,6 +17,7 @@ import java.util.List;
  * @param backed whether the host leads, and no rival can be promoted
  * @param suspects the missing hosts that may be the primary, whose silence matters
  * @param toFence the hosts whose fence would let the promotion go ahead
+ * @param retained the hosts outside the settings that the next step must still be told of
  */
 public record Decision(
     State state,
@@ -25,17 +26,18 @@ public record Decision(
     PromotionObstacle obstacle,
     boolean backed,
     List<String> suspects,
-    List<String> toFence) {
+    List<String> toFence,
+    List<String> retained) {
   /** Returns what holds for a new speaker until its first step. */
   public static Decision atStart(State state) {
-    ReplicaReport report =
-        ReplicaReport.of(state.role(), state.memory().served(), /* leaving= */ false);
+    ReplicaReport report = ReplicaReport.of(state.role(), state.memory().served());
     return new Decision(
         state,
         report,
         Command.NONE,
         PromotionObstacle.NONE,
         /* backed= */ false,
+        List.of(),
         List.of(),
         List.of());
   }
@@ -51,7 +53,6 @@ public record Decision(
 
   /** Whether a peer may take this host for the last primary, and so may want to fence it. */
   public boolean mayBeFenced(String host) {
-    Memory memory = state.memory();
-    return report.isActive() || memory.promised().isHeldBy(host) || memory.served().isHeldBy(host);
+    return report.isActive() || state.memory().names(host);
   }
 }

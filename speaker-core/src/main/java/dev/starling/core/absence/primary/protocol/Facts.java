@@ -10,12 +10,15 @@ import java.util.List;
  * running speaker, and {@code PrimaryCheckerTest} from a model of the hosts. If the machine read
  * anything else, the checker could not run the real rules through every order of faults.
  *
- * @param peers all other hosts of the cluster
+ * @param peers all other hosts of the cluster: those in the settings, the members, and those that
+ *     the last {@link Decision#retained} or the {@link Memory} names
  * @param leased whether the members have heard this host within the timeout
  * @param outcome how the last command has ended; each end is given once
+ * @param standbyChange the same for {@code onStandbyChange}
  */
 public record Facts(
     Self self,
+    Service service,
     Time time,
     List<KnownHost> peers,
     boolean leased,
@@ -23,25 +26,48 @@ public record Facts(
     Election election,
     Application application,
     Outcome outcome,
+    Redundancy.Outcome standbyChange,
     Disk disk) {
   /**
    * This host.
    *
-   * @param candidate whether the settings let it be the primary; any other host only votes
-   * @param fences whether it has a fence command
+   * @param configured whether its settings have the service; any other host only votes
+   * @param candidate whether they also let it be the primary
    * @param inherited whether its previous speaker is known to have served until its end
+   * @param restarted whether this speaker has followed the previous one in a planned restart
    * @param leaving whether its speaker is about to end
-   * @param forced whether the operator wants it promoted, even if it lacks writes
+   * @param fenced whether a member declares that a fence or the operator has stopped its
+   *     application
    * @param nextToken a random number for the next bid
    */
   public record Self(
       String name,
+      boolean configured,
       boolean candidate,
-      boolean fences,
       boolean inherited,
+      boolean restarted,
       boolean leaving,
-      boolean forced,
+      boolean fenced,
+      Word word,
       long nextToken) {}
+
+  /** What the operator has said about this host's data. */
+  public enum Word {
+    NONE,
+    /** Its application is a standby of the present primary, and has caught up. */
+    REJOIN,
+    /** It is to be promoted even if it lacks writes. */
+    FORCE
+  }
+
+  /**
+   * The settings of the service.
+   *
+   * @param replicated false if the hosts have no data of their own, as with a shared disk
+   * @param preferred the first host of its own {@code prefer}, or empty
+   * @param hasOnStandbyChange whether the primary tells its application when it is the only copy
+   */
+  public record Service(boolean replicated, String preferred, boolean hasOnStandbyChange) {}
 
   /**
    * The passing of time.
@@ -49,8 +75,9 @@ public record Facts(
    * @param elapsedNanos since the last step
    * @param pausedNanos the part of that in which the speaker should have run, and did not
    * @param delayNanos the setting {@code takeoverDelay}
+   * @param fenceTimeoutNanos how long this host's fence command may run; 0 if it has none
    */
-  public record Time(long elapsedNanos, long pausedNanos, long delayNanos) {
+  public record Time(long elapsedNanos, long pausedNanos, long delayNanos, long fenceTimeoutNanos) {
     /** One late heartbeat must demote nothing, however short the delay is. */
     private static final long TOLERANCE_MIN_NANOS = 1_000_000_000L;
 
@@ -124,6 +151,17 @@ public record Facts(
    * @param stored what a boot would read, unless a write is under way
    * @param writing whether the last change has yet to be confirmed
    * @param failing whether that has taken too long
+   * @param durable false if a boot loses the file, because the speaker has no state folder
    */
-  public record Disk(Memory stored, boolean writing, boolean failing) {}
+  public record Disk(Memory stored, boolean writing, boolean failing, boolean durable) {}
+
+  /** Whether this host has a fence command. */
+  boolean fences() {
+    return time.fenceTimeoutNanos() > 0;
+  }
+
+  /** Returns the last report of each member that has sent one. */
+  List<ReplicaReport> members() {
+    return peers.stream().filter(KnownHost::hasReported).map(KnownHost::lastReport).toList();
+  }
 }

@@ -11,7 +11,7 @@ public enum Fitness {
   FIT,
   /** Its {@code onClaim} keeps failing, so it is the last resort. */
   FAILING,
-  /** It may have missed a promotion, and has not been a standby of that primary since. */
+  /** Nothing shows that it has the data of the last primary. */
   OUTDATED,
   /** Its standby check failed while the primary served. */
   BEHIND,

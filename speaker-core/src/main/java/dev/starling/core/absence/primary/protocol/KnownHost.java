@@ -36,14 +36,15 @@ public record KnownHost(
   }
 
   /**
-   * The part of a peer's settings that its rivals rely on.
+   * What the settings say about a peer.
    *
+   * @param listed whether this host's own settings name it. An edit is no proof that a host has
+   *     stopped, so one that they do not name may count all the same
    * @param observable whether this host's probes reach it wherever it has a witness, so that its
    *     silence there means that it has lost the witness too
    * @param fences whether it is promoted after silence only once its fence command has succeeded
-   * @param votes false for a speaker of release 0.4, which knows no terms
    */
-  public record Setup(boolean observable, boolean fences, boolean votes) {}
+  public record Setup(boolean listed, boolean observable, boolean fences) {}
 
   /**
    * How long a peer has been silent while this host was in a position to hear it.
@@ -61,8 +62,16 @@ public record KnownHost(
     return contact == Contact.MEMBER || contact == Contact.JOINING;
   }
 
+  boolean hasReported() {
+    return contact == Contact.MEMBER;
+  }
+
+  ReplicaReport lastReport() {
+    return report == null ? ReplicaReport.NONE : report;
+  }
+
   /** Whether it is away, and cannot be promoted or vote in a tie until it has met a quorum. */
-  boolean isOut() {
+  public boolean isOut() {
     return contact == Contact.STOPPED
         || contact == Contact.DISMISSED
         || (contact == Contact.MISSING && report != null && report.leaving() && !report.isActive());

@@ -2,10 +2,10 @@ package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Commands.Command;
 import dev.starling.core.absence.primary.protocol.Facts.Election;
-import dev.starling.core.absence.primary.protocol.Facts.StandbyCheck;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
-import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import dev.starling.core.absence.primary.protocol.PromotionObstacle.Reason;
+import dev.starling.core.absence.primary.protocol.Redundancy.Mode;
+import dev.starling.core.absence.primary.protocol.State.Resumption;
 import dev.starling.core.absence.primary.protocol.State.Watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>One writer: no two hosts are the primary at once. See {@link Rivals}.
  *   <li>No way back: a host that has missed a promotion is not promoted until it has been a standby
- *       of the later primary. See {@link TermHistory}.
+ *       of the later primary. See {@link TermHistory} and {@link OwnData}.
  * </ol>
+ *
+ * <p>{@link Clearance} joins these rules into the three facts that each bid and each vote needs.
  *
  * <p>A primary is <i>backed</i> while no rival can be promoted, and <i>sole</i> while its only peer
  * cannot be promoted without its vote. An instance lasts for one {@link #step}, which is a pure
@@ -36,9 +38,6 @@ public final class PrimaryMachine {
 
   /** A speaker that has inherited a primary gets this many tolerances to meet its peers. */
   private static final int START_TOLERANCES = 3;
-
-  /** A failing standby check counts no sooner, so that the primary's death is known by then. */
-  private static final long LAG_MIN_NANOS = 3_000_000_000L;
 
   private final Facts facts;
   private final String host;
@@ -53,9 +52,10 @@ public final class PrimaryMachine {
   private long workedCopy;
   private Watch watch;
   private long unbackedNanos;
-  private boolean resumes;
-  private State.Lag lag;
+  private Resumption resumes;
+  private Lag lag;
   private Commands commands;
+  private Redundancy redundancy;
 
   private Command command = Command.NONE;
   private PromotionObstacle obstacle = PromotionObstacle.NONE;
@@ -75,6 +75,7 @@ public final class PrimaryMachine {
     unbackedNanos = state.unbackedNanos();
     resumes = state.resumes();
     lag = state.lag();
+    redundancy = state.redundancy();
     boolean starts = role == Role.STARTING && facts.election() == Election.UNSETTLED;
     commands = state.commands().after(starts ? 0 : facts.time().elapsedNanos());
   }
@@ -88,6 +89,7 @@ public final class PrimaryMachine {
     machine.learn();
     machine.follow();
     machine.lead();
+    machine.tellApplication();
     machine.runForPrimary();
     machine.vote();
     machine.tendStandby();
@@ -102,21 +104,15 @@ public final class PrimaryMachine {
     return new TermHistory(facts, proven());
   }
 
-  /** Returns the memory without a term of this host in which nothing has served yet. */
+  private OwnData data() {
+    return new OwnData(facts, proven(), lag);
+  }
+
+  /** Returns the memory without a term of this host in which no client has reached it yet. */
   private Memory proven() {
-    return unproven == null ? memory : withCopy(unproven.served(), unproven.copy());
-  }
-
-  private Memory withCopy(Term served, long copy) {
-    return new Memory(memory.promised(), served, copy, memory.sole(), memory.token());
-  }
-
-  private void promise(Term term) {
-    memory = new Memory(term, memory.served(), memory.copy(), memory.sole(), memory.token());
-  }
-
-  private void setSole(boolean sole) {
-    memory = new Memory(memory.promised(), memory.served(), memory.copy(), sole, memory.token());
+    return unproven == null
+        ? memory
+        : memory.withServed(unproven.served()).withCopy(unproven.copy());
   }
 
   private void run(Command next) {
@@ -127,16 +123,7 @@ public final class PrimaryMachine {
   private void takeOutcome() {
     switch (facts.outcome()) {
       case NONE -> {}
-      case PROMOTED -> {
-        // A restart in place counts as a failure until the checks pass, so its pauses grow.
-        commands =
-            role == Role.PRIMARY
-                ? commands.failed(2 * Commands.RESTART_NANOS)
-                : commands.running(Command.NONE).withoutFailures().waiting(Commands.RESTART_NANOS);
-        role = Role.PRIMARY;
-        unproven = null;
-        resumes = false;
-      }
+      case PROMOTED -> promoted();
       case PROMOTION_FAILED -> commands = commands.promotionFailed();
       case DEMOTED -> {
         endLead();
@@ -145,11 +132,33 @@ public final class PrimaryMachine {
       }
       case DEMOTION_FAILED -> {
         endLead();
-        // A demotion that fails at a start blocks nobody: this host has no IP, and may be old.
-        role = role.mayWrite() ? Role.UNDEMOTED : Role.STANDBY;
+        // At a start, only a record can show that the application has been a standby all along.
+        boolean unknown =
+            role == Role.STARTING
+                && facts.self().candidate()
+                && (memory.served().number() == 0 || memory.served().isHeldBy(host));
+        role = role.mayWrite() || unknown ? Role.UNDEMOTED : Role.STANDBY;
         commands = commands.demotionFailed();
       }
     }
+    if (role == Role.UNDEMOTED && facts.self().fenced()) {
+      withdrawBid();
+      becomeStandby();
+    }
+  }
+
+  private void promoted() {
+    // A restart in place counts as a failure until the checks pass, so its pauses grow.
+    commands =
+        role == Role.PRIMARY
+            ? commands.failed(2 * Commands.RESTART_NANOS)
+            : commands.running(Command.NONE).withoutFailures().waiting(Commands.RESTART_NANOS);
+    boolean isNewTerm = role == Role.PROMOTING && unproven != null;
+    redundancy = isNewTerm ? Redundancy.inNewTerm() : Redundancy.NONE;
+    unproven = isNewTerm ? null : unproven;
+    role = Role.PRIMARY;
+    memory = memory.withServing(true);
+    resumes = resumes == Resumption.ALWAYS ? resumes : Resumption.NO;
   }
 
   /** The commands demote a primary by themselves when an edit removes its service. */
@@ -157,6 +166,7 @@ public final class PrimaryMachine {
     if (role.leads()) {
       unproven = null;
       bid = Term.NONE;
+      memory = memory.withServing(false);
     }
   }
 
@@ -169,21 +179,20 @@ public final class PrimaryMachine {
 
   private void forgetUnprovenTerm() {
     if (unproven != null) {
-      memory = proven();
-      setSole(unproven.sole() && memory.sole());
+      memory = proven().withSole(unproven.sole() && memory.sole());
       unproven = null;
     }
   }
 
   /** A new speaker takes over a primary that its predecessor has left, without a demotion. */
   private void inherit() {
-    if (!facts.self().candidate() && role == Role.STARTING) {
+    if (!facts.self().configured() && role == Role.STARTING) {
       role = Role.STANDBY;
     } else if (facts.self().inherited() && role == Role.STARTING && commands.isIdle()) {
-      // The previous speaker had no term file, as in release 0.4, or kept it in another folder.
+      // The previous speaker had no term file, or an edit has just given the service its onClaim.
       role = Role.INHERITED;
-      resumes = true;
-      memory = withCopy(memory.served(), memory.served().number());
+      resumes = Resumption.IF_HEALTHY;
+      memory = memory.withCopy(memory.served().number()).withServing(true);
     }
   }
 
@@ -194,11 +203,13 @@ public final class PrimaryMachine {
   private void watch() {
     Rivals rivals = rivals();
     boolean heard = facts.peers().stream().anyMatch(peer -> peer.silence().hearsUs());
-    if (members().stream().anyMatch(ReplicaReport::sole)) {
+    redundancy = role.mayWrite() ? redundancy : redundancy.ofStandby(facts);
+    if (facts.members().stream().anyMatch(ReplicaReport::sole)) {
       watch = Watch.LOST;
     } else if (rivals.hasMajority()) {
       watch = Watch.KEPT;
-    } else if (facts.time().pausedNanos() > facts.time().toleranceNanos()) {
+    } else if (facts.time().pausedNanos() > facts.time().toleranceNanos()
+        || redundancy.hasLapsed(facts)) {
       watch = Watch.LOST;
     } else if (heard
         && !role.mayWrite()
@@ -209,8 +220,8 @@ public final class PrimaryMachine {
       watch = Watch.LOST;
     } else if (facts.network().witness() == Witness.SILENT && !heard) {
       watch = watch == Watch.LOST ? watch : withoutWitness();
-    } else if (memory.equals(Memory.NONE) && role != Role.INHERITED) {
-      // A host that has never seen a primary has nothing to miss.
+    } else if (memory.isBlank() && role != Role.INHERITED) {
+      // A host without a record waits for all candidates anyway, so it has nothing more to miss.
       watch = Watch.KEPT;
     } else if (watch == Watch.BROKEN && rivals.isHeardByMost()) {
       watch = Watch.KEPT;
@@ -222,109 +233,48 @@ public final class PrimaryMachine {
       return Watch.BROKEN;
     }
     // No primary writes off a standby that has a fence, so that one needs no witness.
-    return facts.self().fences() && !role.mayWrite() ? Watch.KEPT : Watch.LOST;
+    return facts.fences() && !role.mayWrite() ? Watch.KEPT : Watch.LOST;
   }
 
-  private List<ReplicaReport> members() {
-    return facts.peers().stream()
-        .filter(peer -> peer.contact() == Contact.MEMBER)
-        .<ReplicaReport>mapMulti((peer, sink) -> sink.accept(reportOf(peer)))
-        .toList();
-  }
-
-  private static ReplicaReport reportOf(KnownHost peer) {
-    return peer.report() == null ? ReplicaReport.NONE : peer.report();
-  }
-
-  /** Stores each later term that a member knows to have had a primary. */
   private void learn() {
-    for (ReplicaReport report : members()) {
-      Term served = report.served();
-      Memory known = proven();
-      // Two hosts that began without each other have equal numbers. The one that serves wins.
-      boolean replaces =
-          served.number() == known.served().number()
-              && !served.equals(known.served())
-              && report.role() == Role.PRIMARY
-              && !role.leads();
-      if (served.number() > known.served().number() || replaces) {
-        boolean own = served.isHeldBy(host) && role == Role.INHERITED;
-        unproven = null;
-        memory =
-            withCopy(served, own ? served.number() : Math.min(known.copy(), served.number() - 1));
-        promise(served.number() >= memory.promised().number() ? served : memory.promised());
-        setSole(false);
-        resumes &= own;
-      }
-    }
-    if (facts.self().forced() && unproven == null) {
-      memory = withCopy(memory.served(), Math.max(memory.copy(), history().requiredCopy()));
+    Memory known = proven();
+    Memory learned = history().learned(role);
+    if (!learned.equals(known)) {
+      unproven = null;
+      memory = learned;
+      resumes = learned.served().isHeldBy(host) ? resumes : Resumption.NO;
     }
   }
 
   /**
-   * The rule Fitness. A standby's check also fails when the primary dies, and often before the
-   * primary's own checks do. The failure therefore counts only if the primary is still heard to be
-   * healthy after that time, or if this host could not have heard it.
-   *
-   * <p>A host that has won a term has proof that the primary has stopped, and ends its probes. If
-   * it gives the term back, as with a hung disk, that time begins again together with the probes.
+   * Follows the evidence on this host's data. A host that has won a term has proof that the primary
+   * has stopped, and ends its probes. If it gives the term back, as with a hung disk, its {@link
+   * Lag} begins again together with the probes.
    */
   private void follow() {
-    Facts.Application application = facts.application();
-    boolean excused = facts.self().forced() || unproven != null;
-    if (application.standbyCheck() != StandbyCheck.FAILING || excused) {
-      lag = new State.Lag(/* failingNanos= */ 0, /* behind= */ false);
-    } else {
-      long limitNanos =
-          Math.max(Math.max(LAG_MIN_NANOS, facts.time().delayNanos()), application.lagNanos());
-      long failingNanos = Math.min(lag.failingNanos() + facts.time().elapsedNanos(), limitNanos);
-      boolean missed =
-          watch == Watch.LOST
-              || facts.peers().stream().anyMatch(it -> isHeardToServe(it, limitNanos / 2));
-      lag = new State.Lag(failingNanos, lag.behind() || (failingNanos == limitNanos && missed));
+    // A host that is outdated needs new evidence anyway, and the last primary needs none.
+    boolean matters =
+        unproven == null
+            && facts.self().configured()
+            && !data().isExcused()
+            && memory.copy() >= memory.served().number()
+            && !memory.served().isHeldBy(host);
+    lag = matters ? lag.after(facts, memory, watch) : Lag.NONE;
+    if (!role.leads() && unproven == null) {
+      memory = memory.withCopy(data().copy(role));
     }
-    boolean copies =
-        facts.self().candidate()
-            && role == Role.STANDBY
-            && application.healthy()
-            && application.standbyCheck() != StandbyCheck.FAILING;
-    for (ReplicaReport report : members()) {
-      boolean serves = report.role() == Role.PRIMARY && report.served().equals(memory.served());
-      // Nothing can be copied from an application that is down. But one that was down when it was
-      // promoted, and has been ever since, has nothing that this host lacks.
-      boolean hasAll = report.healthy() || report.copy() <= memory.copy();
-      if (copies && serves && hasAll && !report.sole() && facts.leased()) {
-        memory = withCopy(memory.served(), memory.served().number());
-      }
-    }
-  }
-
-  /** Whether the peer is the last primary, and may have served just now. */
-  private boolean isHeardToServe(KnownHost peer, long withinNanos) {
-    ReplicaReport report = reportOf(peer);
-    // A primary that has been replaced is not probed, so its silence never grows.
-    boolean replaced = report.served().number() < memory.served().number();
-    boolean heard =
-        peer.isMember()
-            ? facts.leased()
-            : peer.contact() == Contact.MISSING && peer.silence().hostNanos() < withinNanos;
-    return heard && !replaced && report.role() == Role.PRIMARY && report.healthy();
   }
 
   private Fitness fitness() {
-    Memory known = proven();
-    if (known.copy() < history().requiredCopy()) {
-      return Fitness.OUTDATED;
+    if (role.leads()) {
+      boolean failing = role == Role.PROMOTING && commands.hasGivenUp();
+      return data().isOutdated() ? Fitness.OUTDATED : failing ? Fitness.FAILING : Fitness.FIT;
     }
-    if (role == Role.PRIMARY || role == Role.INHERITED) {
-      return Fitness.FIT;
+    Fitness ofData = unproven == null || data().isOutdated() ? data().fitness() : Fitness.FIT;
+    if (ofData != Fitness.FIT) {
+      return ofData;
     }
-    boolean original = known.served().isHeldBy(host) || known.served().equals(Term.NONE);
-    if (lag.behind() && !original && role != Role.PROMOTING) {
-      return Fitness.BEHIND;
-    }
-    if (facts.disk().failing() && !role.leads()) {
+    if (facts.disk().failing()) {
       return Fitness.NO_DISK;
     }
     return commands.hasGivenUp() ? Fitness.FAILING : Fitness.FIT;
@@ -333,30 +283,59 @@ public final class PrimaryMachine {
   /** The rule Stay: a primary goes when it is replaced, is told to, or cannot rule a rival out. */
   private void lead() {
     if (rivals().hasSuccessor()) {
-      setSole(false);
+      memory = memory.withSole(false);
     } else if (role.leads() && unproven == null && rivals().hasLostItsOnlyRival()) {
-      setSole(true);
+      memory = memory.withSole(true);
     }
     if (!role.leads()) {
       return;
     }
     countUnbackedTime();
+    boolean healthy = facts.application().healthy();
+    if (role == Role.PRIMARY && (healthy || commands.isDue())) {
+      // The application has recovered from its restart, or has had its time to.
+      resumes = Resumption.NO;
+    }
     // A move lets a running onClaim end, because only its result tells who has the newest data.
     boolean yields = facts.election() == Election.YIELD && commands.isIdle();
-    if (yields || fitness() == Fitness.OUTDATED) {
-      resumes = false;
-      demote();
+    if (yields || data().isOutdated()) {
+      demote(Resumption.NO);
     } else if (unbackedNanos > facts.time().toleranceNanos()) {
-      resumes = facts.election() != Election.YIELD_SOON;
-      demote();
-    } else if (role == Role.PRIMARY && facts.application().healthy()) {
+      Resumption later =
+          healthy || resumes == Resumption.ALWAYS ? Resumption.ALWAYS : Resumption.IF_HEALTHY;
+      demote(facts.election() == Election.YIELD_SOON ? Resumption.NO : later);
+    } else if (role == Role.PRIMARY && healthy) {
       commands = commands.withoutFailures().waiting(Commands.RESTART_NANOS);
     } else if (role != Role.INHERITED && commands.isDue() && mayRepeat()) {
       run(Command.PROMOTE);
     }
   }
 
-  /** The host is still the election's choice, so no other one can take over. */
+  /** Runs {@code onStandbyChange}, in the order that {@link Redundancy} explains. */
+  private void tellApplication() {
+    if (role == Role.PRIMARY && facts.disk().stored().served().equals(memory.served())) {
+      // The members learn of a term only now. After a power cut it would outdate this host too.
+      unproven = null;
+    }
+    if (role != Role.PRIMARY || !facts.service().hasOnStandbyChange()) {
+      redundancy = role.mayWrite() ? Redundancy.NONE : redundancy;
+      return;
+    }
+    redundancy = redundancy.ofPrimary(facts);
+    Mode due = commands.isIdle() && unproven == null ? redundancy.due(facts, memory) : Mode.UNKNOWN;
+    if (due == Mode.ONLY_COPY && !redundancy.exclusive()) {
+      // Only then can no successor have a term that this host does not know.
+      if (memory.sole() || rivals().hasMajority()) {
+        unproven = memory;
+        memory = memory.holding(history().nextTerm());
+        redundancy = redundancy.withdrawn();
+      }
+    } else if (due == Mode.REPLICATED || (due == Mode.ONLY_COPY && history().isStored(rivals()))) {
+      redundancy = redundancy.telling(due);
+    }
+  }
+
+  /** The clearance of its term still holds: the host is chosen, and no rival can be promoted. */
   private boolean mayRepeat() {
     return facts.election() == Election.CHOSEN && unbackedNanos == 0 && !facts.self().leaving();
   }
@@ -380,12 +359,10 @@ public final class PrimaryMachine {
     }
   }
 
-  private void demote() {
-    if (commands.running() == Command.PROMOTE) {
-      // The command may have made a primary before it is killed.
-      unproven = null;
-    }
+  private void demote(Resumption later) {
     withdrawBid();
+    resumes = later;
+    memory = memory.withServing(false);
     role = Role.DEMOTING;
     // Its notice will tell the peers that this host waits for a quorum.
     watch = rivals().hasMajority() ? watch : Watch.LOST;
@@ -417,7 +394,7 @@ public final class PrimaryMachine {
     if (bid.equals(Term.NONE)) {
       bid = history().nextBid();
       token = facts.self().nextToken();
-      promise(bid);
+      memory = memory.withPromise(bid);
     }
     obstacle = PromotionObstacle.of(Reason.TERM);
     if (!memory.sole() && !history().isElected(bid, token, rivals())) {
@@ -427,11 +404,13 @@ public final class PrimaryMachine {
       boolean isNew = !bid.equals(memory.served());
       unproven = unproven == null && isNew ? memory : unproven;
       boolean sole = memory.sole() || (isNew && !rivals().hasSuccessor());
-      memory = new Memory(bid, bid, bid.number(), sole, token);
+      memory = memory.holding(bid).withSole(sole).withToken(token);
     } else if (facts.disk().stored().token() == token) {
       obstacle = PromotionObstacle.NONE;
       bid = Term.NONE;
-      role = Role.PROMOTING;
+      // A primary stays one through a restart of its speaker, even if onClaim cannot run twice.
+      role = memory.serving() && proven().served().isHeldBy(host) ? Role.PRIMARY : Role.PROMOTING;
+      unproven = memory.serving() ? null : unproven;
       run(Command.PROMOTE);
     }
   }
@@ -443,10 +422,11 @@ public final class PrimaryMachine {
   }
 
   private PromotionObstacle objectionToBid() {
-    if (!fitness().allowsPromotion()) {
-      return PromotionObstacle.of(Reason.UNFIT);
+    PromotionObstacle objection =
+        Clearance.of(host, fitness(), proven().copy(), rivals(), history()).obstacle();
+    if (objection.reason() == Reason.FENCE && !redundancy.mayStartFence(facts)) {
+      return PromotionObstacle.of(Reason.TIE_LOST);
     }
-    PromotionObstacle objection = rivals().objection(host);
     if (objection.exists()) {
       return objection;
     }
@@ -455,8 +435,8 @@ public final class PrimaryMachine {
     }
     // Two hosts whose files differ may both be chosen, and would withdraw for each other for ever.
     for (KnownHost peer : facts.peers()) {
-      if (peer.contact() == Contact.MEMBER
-          && reportOf(peer).chosen()
+      if (peer.hasReported()
+          && peer.lastReport().chosen()
           && !role.mayWrite()
           && peer.name().compareTo(host) < 0) {
         return new PromotionObstacle(Reason.TERM, peer.name());
@@ -465,20 +445,21 @@ public final class PrimaryMachine {
     return PromotionObstacle.NONE;
   }
 
-  /** A voter checks for itself that the bidder has missed nothing, and that no rival writes. */
+  /** A voter establishes the bidder's clearance for itself. */
   private void vote() {
     if (role.mayWrite() || !bid.equals(Term.NONE) || memory.sole() || soleOnDisk) {
       return;
     }
     for (KnownHost peer : facts.peers()) {
-      ReplicaReport report = reportOf(peer);
+      ReplicaReport report = peer.lastReport();
       Term term = report.bid();
-      if (peer.contact() == Contact.MEMBER
+      if (peer.hasReported()
           && report.bids()
           && (term.number() > memory.promised().number() || term.equals(memory.promised()))
-          && report.copy() >= history().requiredCopy()
-          && !rivals().objection(peer.name()).exists()) {
-        promise(term);
+          && !Clearance.of(peer.name(), report.fitness(), report.copy(), rivals(), history())
+              .obstacle()
+              .exists()) {
+        memory = memory.withPromise(term);
         votedToken = report.token();
       }
     }
@@ -486,19 +467,11 @@ public final class PrimaryMachine {
 
   /** Runs the first demotion of a speaker, and repeats one that has failed. */
   private void tendStandby() {
-    if (role == Role.UNDEMOTED && !facts.application().healthy() && commands.isIdle()) {
-      // An application that fails its checks is dead, so it need not be demoted.
-      withdrawBid();
-      becomeStandby();
-      commands = commands.demoted();
-    }
     if (!bid.equals(Term.NONE) || !commands.isIdle() || role.leads()) {
       return;
     }
     if (role == Role.STARTING) {
-      boolean awaited =
-          members().stream().anyMatch(it -> it.isActive() || (it.chosen() && !resumes));
-      if (awaited || facts.election() == Election.YIELD || commands.isDue()) {
+      if (isFirstDemotionDue()) {
         run(Command.DEMOTE);
       }
     } else if (commands.undemoted() && commands.isDue()) {
@@ -508,43 +481,76 @@ public final class PrimaryMachine {
     }
   }
 
+  private boolean isFirstDemotionDue() {
+    boolean awaited =
+        facts.members().stream()
+            .anyMatch(it -> it.isActive() || (it.chosen() && resumes == Resumption.NO));
+    // While a new service waits for its hosts, a database that already runs here stays as it is.
+    boolean waitsForHosts =
+        memory.isBlank() && facts.self().candidate() && history().gap().exists();
+    return awaited || (!waitsForHosts && (facts.election() == Election.YIELD || commands.isDue()));
+  }
+
+  /** Whether this host should have the service before any other, whatever their ranks. */
+  private boolean goesFirst() {
+    boolean healthy = facts.application().healthy();
+    // A primary that could not be demoted takes the service back, since no other host can have it.
+    boolean undemoted = role.mayWrite() && commands.undemoted() && memory.served().isHeldBy(host);
+    boolean resuming = resumes == Resumption.ALWAYS || (resumes != Resumption.NO && healthy);
+    boolean original = facts.service().preferred().isEmpty() && data().isOriginal();
+    return (healthy && (undemoted || original)) || (resuming && facts.network().reachesClients());
+  }
+
+  private ReplicaReport report() {
+    Memory known = proven();
+    boolean stored = facts.disk().stored().promised().equals(memory.promised());
+    boolean tells = facts.service().hasOnStandbyChange();
+    return new ReplicaReport(
+        role,
+        fitness(),
+        facts.self().candidate(),
+        // The members demote their applications for a chosen host.
+        isChosen() && fitness().allowsPromotion() && !history().gap().exists(),
+        bid,
+        token,
+        new ReplicaReport.Vote(memory.promised(), votedToken, stored),
+        known.served(),
+        role == Role.PRIMARY ? Math.min(workedCopy, known.copy()) : known.copy(),
+        soleOnDisk,
+        facts.application().healthy(),
+        goesFirst(),
+        facts.self().leaving(),
+        new ReplicaReport.Copies(
+            (tells || known.served().number() == 0) && !role.mayWrite() && data().follows(),
+            tells && role.leads() && redundancy.told() != Mode.REPLICATED,
+            Redundancy.limitsFencing(facts)));
+  }
+
   private Decision decision() {
     soleOnDisk |= memory.sole();
-    Memory known = proven();
     if (facts.application().healthy()) {
-      workedCopy = role == Role.PROMOTING ? memory.copy() : known.copy();
+      workedCopy = role == Role.PROMOTING ? memory.copy() : proven().copy();
     }
-    boolean stored = facts.disk().stored().promised().equals(memory.promised());
-    // A primary that could not be demoted takes the service back, since no other host can have it.
-    boolean goesFirst =
-        (role.mayWrite() && commands.undemoted() && facts.application().healthy())
-            || (resumes && facts.application().healthy() && facts.network().reachesClients());
-    var report =
-        new ReplicaReport(
-            role,
-            fitness(),
-            isChosen(),
-            bid,
-            token,
-            new ReplicaReport.Vote(memory.promised(), votedToken, stored),
-            known.served(),
-            role == Role.PRIMARY ? Math.min(workedCopy, known.copy()) : known.copy(),
-            soleOnDisk,
-            facts.application().healthy(),
-            goesFirst,
-            facts.self().leaving());
     var candidacy = new State.Candidacy(bid, token, votedToken, unproven, workedCopy);
-    var state =
-        new State(
-            role, memory, soleOnDisk, candidacy, watch, unbackedNanos, resumes, lag, commands);
-    List<String> toFence = obstacle.reason() == Reason.FENCE ? rivals().toFence() : List.of();
+    Rivals rivals = rivals();
     return new Decision(
-        state,
-        report,
+        new State(
+            role,
+            memory,
+            soleOnDisk,
+            candidacy,
+            watch,
+            unbackedNanos,
+            resumes,
+            lag,
+            commands,
+            redundancy),
+        report(),
         command,
         obstacle,
-        role.leads() && rivals().isBacked(),
-        rivals().suspects(),
-        toFence);
+        role.leads() && rivals.isBacked(),
+        rivals.suspects(),
+        obstacle.reason() == Reason.FENCE ? rivals.toFence() : List.of(),
+        rivals.retained());
   }
 }

@@ -13,7 +13,7 @@ package dev.starling.core.absence.primary.protocol;
 public record PromotionObstacle(Reason reason, String peer) {
   public static final PromotionObstacle NONE = of(Reason.NONE);
 
-  /** The order is on the wire. */
+  /** The order is on the wire, up to {@code TERM}. */
   public enum Reason {
     NONE,
     /** This side has fewer than half of the hosts. */
@@ -31,11 +31,30 @@ public record PromotionObstacle(Reason reason, String peer) {
     DEMOTION_FAILED,
     UNFIT,
     /** The votes, or this host's disk, have yet to confirm the term. */
-    TERM
+    TERM,
+    /** Too few hosts have a record of the service, and the peer is a candidate that is missing. */
+    NO_RECORD,
+    /** The service has had no primary yet, and the peer is a candidate whose settings lack it. */
+    LACKS_SERVICE,
+    /** The peer may be the primary, and an edit has taken it out of the settings. */
+    UNLISTED;
+
+    /** Returns the nearest reason that every supported release can read. */
+    public Reason onWire() {
+      return switch (this) {
+        case NO_RECORD, LACKS_SERVICE -> TIE_LOST;
+        case UNLISTED -> HOST_ANSWERS;
+        default -> this;
+      };
+    }
   }
 
   public static PromotionObstacle of(Reason reason) {
     return new PromotionObstacle(reason, "");
+  }
+
+  static PromotionObstacle about(KnownHost peer, Reason reason) {
+    return reason == Reason.NONE ? NONE : new PromotionObstacle(reason, peer.name());
   }
 
   public boolean exists() {

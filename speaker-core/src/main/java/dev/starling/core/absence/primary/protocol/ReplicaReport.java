@@ -9,6 +9,7 @@ package dev.starling.core.absence.primary.protocol;
  * standby. Each report is the whole state, so a lost or repeated one does no harm. Without the
  * reports no host could know that the others have stopped, or whose data is the newest.
  *
+ * @param candidate whether its own settings let it be the primary
  * @param chosen whether the election has chosen this host
  * @param bid the term for which it asks for votes, or {@link Term#NONE}
  * @param token the random number of its bid, and then of its promotion
@@ -20,10 +21,12 @@ package dev.starling.core.absence.primary.protocol;
  * @param healthy whether its application passes the checks
  * @param resumes whether it was the last primary and was interrupted, so that it goes first
  * @param leaving whether its speaker is about to end, and so never bids again
+ * @param copies its part in the replication
  */
 public record ReplicaReport(
     Role role,
     Fitness fitness,
+    boolean candidate,
     boolean chosen,
     Term bid,
     long token,
@@ -33,9 +36,23 @@ public record ReplicaReport(
     boolean sole,
     boolean healthy,
     boolean resumes,
-    boolean leaving) {
+    boolean leaving,
+    Copies copies) {
   /** The report of a member that does not know the service. */
-  public static final ReplicaReport NONE = of(Role.STANDBY, Term.NONE, /* leaving= */ false);
+  public static final ReplicaReport NONE = of(Role.STANDBY, Term.NONE);
+
+  /**
+   * A host's part in the replication; see {@link Redundancy}.
+   *
+   * @param follows whether its application is healthy, and passes its standby check now. It is
+   *     false where no decision needs it
+   * @param alone whether it leads, and its application may confirm writes that no standby has
+   * @param limitsFencing whether it gives up the fence of a primary that it has not heard for long
+   */
+  public record Copies(boolean follows, boolean alone, boolean limitsFencing) {
+    public static final Copies NONE =
+        new Copies(/* follows= */ false, /* alone= */ false, /* limitsFencing= */ false);
+  }
 
   /**
    * A host's promise to a bidder.
@@ -48,10 +65,11 @@ public record ReplicaReport(
   }
 
   /** Returns the report of a healthy host that takes no part in the vote. */
-  public static ReplicaReport of(Role role, Term served, boolean leaving) {
+  public static ReplicaReport of(Role role, Term served) {
     return new ReplicaReport(
         role,
         Fitness.FIT,
+        /* candidate= */ false,
         /* chosen= */ false,
         Term.NONE,
         /* token= */ 0,
@@ -61,7 +79,8 @@ public record ReplicaReport(
         /* sole= */ false,
         /* healthy= */ true,
         /* resumes= */ false,
-        leaving);
+        /* leaving= */ false,
+        Copies.NONE);
   }
 
   /**
@@ -73,6 +92,7 @@ public record ReplicaReport(
     return new ReplicaReport(
         role,
         fitness,
+        candidate,
         chosen,
         bid,
         token,
@@ -82,7 +102,13 @@ public record ReplicaReport(
         sole,
         healthy,
         resumes,
-        /* leaving= */ false);
+        /* leaving= */ false,
+        copies);
+  }
+
+  /** See {@link Memory#isBlank}. */
+  boolean isBlank() {
+    return vote.term().number() == 0;
   }
 
   public boolean bids() {

@@ -53,49 +53,47 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     return 2 * present() > hosts();
   }
 
-  /** Whether no primary has ever served, as far as this host knows. */
-  boolean isFirstStart() {
-    return memory.served().equals(Term.NONE);
+  /** Whether the bidder is this host, and no other can have been promoted without its vote. */
+  boolean isUnopposed(String bidder) {
+    return memory.sole() && bidder.equals(facts.self().name());
   }
 
-  /** Returns why this host may neither bid nor vote for {@code bidder}, or no obstacle. */
-  PromotionObstacle objection(String bidder) {
-    boolean unopposed = memory.sole() && bidder.equals(facts.self().name());
+  /** Returns why this side may not promote {@code bidder}, or no obstacle. */
+  PromotionObstacle quorum(String bidder) {
+    boolean unopposed = isUnopposed(bidder);
     if (!facts.leased() || (!unopposed && 2 * present() < hosts())) {
       return PromotionObstacle.of(Reason.NO_QUORUM);
     }
-    PromotionObstacle tie = unopposed || hasMajority() ? PromotionObstacle.NONE : tie();
-    if (tie.exists()) {
-      return tie;
-    }
-    for (KnownHost peer : facts.peers()) {
-      PromotionObstacle missing = peer.name().equals(bidder) ? PromotionObstacle.NONE : proof(peer);
-      if (missing.exists()) {
-        return missing;
-      }
-    }
-    return PromotionObstacle.NONE;
+    return unopposed || hasMajority() ? PromotionObstacle.NONE : tie();
   }
 
-  /** The rule Proof: returns why the peer may still be the primary. */
-  private PromotionObstacle proof(KnownHost peer) {
-    ReplicaReport report = peer.report();
-    Reason reason =
-        switch (peer.contact()) {
-          case JOINING -> Reason.DEMOTION;
-          case MEMBER -> report == null ? Reason.NONE : proofOfMember(report);
-          case MISSING -> isSuspect(peer) ? proofOfSilence(peer) : Reason.NONE;
-          case STOPPED, DISMISSED -> Reason.NONE;
-        };
-    return reason == Reason.NONE
-        ? PromotionObstacle.NONE
-        : new PromotionObstacle(reason, peer.name());
+  /** The rule Proof: returns why a peer other than {@code bidder} may still be the primary. */
+  PromotionObstacle proof(String bidder) {
+    return facts.peers().stream()
+        .filter(peer -> !peer.name().equals(bidder))
+        .map(peer -> PromotionObstacle.about(peer, proof(peer)))
+        .filter(PromotionObstacle::exists)
+        .findFirst()
+        .orElse(PromotionObstacle.NONE);
   }
 
-  /** An application may have booted as a primary, so a new speaker first runs its demotion. */
-  private static Reason proofOfMember(ReplicaReport report) {
+  private Reason proof(KnownHost peer) {
+    return switch (peer.contact()) {
+      case JOINING -> Reason.DEMOTION;
+      case MEMBER -> proofOfMember(peer);
+      case MISSING -> isSuspect(peer) ? proofOfSilence(peer) : Reason.NONE;
+      case STOPPED, DISMISSED -> Reason.NONE;
+    };
+  }
+
+  /**
+   * An application may have booted as a primary, so a new speaker first runs its demotion. After a
+   * failed demotion, failing checks prove nothing: a hung database writes on for its open sessions.
+   */
+  private Reason proofOfMember(KnownHost peer) {
+    ReplicaReport report = peer.lastReport();
     if (report.role() == Role.UNDEMOTED) {
-      return Reason.DEMOTION_FAILED;
+      return facts.fences() && mayBeFenced(peer) ? Reason.FENCE : Reason.DEMOTION_FAILED;
     }
     boolean busy = report.isActive() || report.sole() || report.role() == Role.STARTING;
     return busy ? Reason.DEMOTION : Reason.NONE;
@@ -116,24 +114,27 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   private boolean isSuspect(KnownHost peer) {
     ReplicaReport report = peer.report();
     if (report == null) {
-      return isLastPrimary(peer);
+      return isLastPrimary(peer) || (memory.isBlank() && peer.candidate());
     }
     long term = Math.max(report.bid().number(), report.served().number());
-    boolean succeeded = memory.served().number() > term && !isLastPrimary(peer);
+    boolean renamed = memory.served().number() == term && report.served().isHeldBy(peer.name());
+    boolean succeeded = (memory.served().number() > term || renamed) && !isLastPrimary(peer);
     return (report.isActive() || report.sole()) && !succeeded;
   }
 
   private boolean isLastPrimary(KnownHost peer) {
-    return memory.promised().isHeldBy(peer.name()) || memory.served().isHeldBy(peer.name());
+    return memory.names(peer.name());
   }
 
   private Reason proofOfSilence(KnownHost peer) {
-    if (facts.self().fences()) {
+    if (!peer.setup().listed()) {
+      // Without the settings this host may lack the peer's address, for probes and for the fence.
+      return Reason.UNLISTED;
+    }
+    if (facts.fences()) {
       return Reason.FENCE;
     }
-    // On a new cluster, the second host is often up long before its speaker is installed.
-    boolean unknown = peer.report() == null && isFirstStart();
-    long silentNanos = unknown ? peer.silence().speakerNanos() : peer.silence().hostNanos();
+    long silentNanos = peer.silence().hostNanos();
     if (silentNanos >= facts.time().delayNanos()) {
       return Reason.NONE;
     }
@@ -160,7 +161,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   }
 
   private Reason tieWith(KnownHost peer) {
-    if (facts.self().fences()) {
+    if (facts.fences() && peer.setup().listed()) {
       return count(this::mayBeFenced) > 0 ? Reason.FENCE : Reason.NO_QUORUM;
     }
     Witness witness = facts.network().witness();
@@ -173,18 +174,44 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
 
   /** Only a host that may be the last primary is fenced. See {@link Decision#mayBeFenced}. */
   private boolean mayBeFenced(KnownHost peer) {
+    if (!peer.setup().listed()) {
+      return false;
+    }
+    if (peer.hasReported()) {
+      return peer.lastReport().role() == Role.UNDEMOTED && isLastPrimary(peer);
+    }
     boolean inTheWay = isSuspect(peer) || (!hasMajority() && memory.served().isHeldBy(peer.name()));
     return peer.contact() == Contact.MISSING && inTheWay;
   }
 
   /**
-   * Returns the hosts to fence. A speaker that is still heard on some path either serves, or will
-   * confirm its demotion, so it is spared.
+   * Returns the hosts to fence. A missing speaker that is still heard on some path either serves,
+   * or will confirm its demotion, so it is spared.
    */
   List<String> toFence() {
     return facts.peers().stream()
         .filter(this::mayBeFenced)
-        .filter(peer -> peer.silence().speakerNanos() > facts.time().fenceNanos())
+        .filter(
+            peer -> peer.isMember() || peer.silence().speakerNanos() > facts.time().fenceNanos())
+        .map(KnownHost::name)
+        .toList();
+  }
+
+  /**
+   * Returns the hosts outside the settings that must still count. Suppose that an edit takes the
+   * running n2 out of n1's file alone. n1 would be its own majority, and would stay the primary in
+   * a split in which n2 is promoted. So n2 counts until it cannot be or become a primary without
+   * n1.
+   */
+  List<String> retained() {
+    boolean outvoted = hasMajority() || memory.sole();
+    return facts.peers().stream()
+        .filter(peer -> !peer.setup().listed())
+        .filter(
+            peer ->
+                isLastPrimary(peer)
+                    || (peer.contact() == Contact.MISSING && isSuspect(peer))
+                    || !(peer.isOut() || outvoted))
         .map(KnownHost::name)
         .toList();
   }
@@ -227,29 +254,26 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   /**
    * Whether the only peer of this primary cannot be promoted until the two have met again. A peer
    * that has been silent beside an answering witness is dead or has lost the witness, and either
-   * ends its watch. A peer with a fence needs no witness.
+   * ends its watch. A peer with a fence needs no witness, but may limit its fencing.
    */
   boolean hasLostItsOnlyRival() {
     if (facts.peers().size() != 1 || watch != Watch.KEPT) {
       return false;
     }
     KnownHost peer = facts.peers().getFirst();
+    long spareNanos = peer.silence().hostNanos() - facts.time().delayNanos();
     boolean outlasted =
-        peer.contact() == Contact.MISSING
-            && !peer.setup().fences()
-            && facts.network().witness() == Witness.ANSWERS
-            && peer.silence().hostNanos() >= facts.time().delayNanos();
-    return peer.setup().votes() && (peer.isOut() || outlasted);
+        peer.setup().fences()
+            ? peer.lastReport().copies().limitsFencing()
+                && Redundancy.limitsFencing(facts)
+                && spareNanos >= Redundancy.fenceEndNanos(facts.time())
+            : facts.network().witness() == Witness.ANSWERS && spareNanos >= 0;
+    return peer.isOut() || (peer.contact() == Contact.MISSING && outlasted);
   }
 
-  /** Whether a host that could succeed this one is in touch with it, or obeys no terms. */
+  /** Whether a host that could succeed this one is in touch with it. */
   boolean hasSuccessor() {
-    return count(this::isSuccessor) > 0;
-  }
-
-  private boolean isSuccessor(KnownHost peer) {
-    ReplicaReport report = peer.report();
-    boolean stays = peer.contact() == Contact.MEMBER && report != null && !report.leaving();
-    return peer.candidate() && ((facts.leased() && stays) || !peer.setup().votes());
+    return facts.leased()
+        && count(it -> it.candidate() && it.hasReported() && !it.lastReport().leaving()) > 0;
   }
 }

@@ -21,7 +21,7 @@ public enum Role {
   /** {@code onRelease} has failed, and the application may still serve. */
   UNDEMOTED;
 
-  /** Whether the host has the service's IPs in this role. */
+  /** Whether the host owns the IPs in this role. It answers only while it {@link State#serves}. */
   public boolean leads() {
     return this == INHERITED || this == PROMOTING || this == PRIMARY;
   }

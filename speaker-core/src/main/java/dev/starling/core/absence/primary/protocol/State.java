@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory what belongs on the disk
  * @param soleOnDisk whether the disk may still say {@link Memory#sole}
  * @param unbackedNanos how long a primary has been unable to rule a rival out
- * @param resumes whether the host was the last primary, and did not give the service up by choice
+ * @param resumes whether the host goes first in the next election
  */
 public record State(
     Role role,
@@ -24,9 +24,10 @@ public record State(
     Candidacy candidacy,
     Watch watch,
     long unbackedNanos,
-    boolean resumes,
+    Resumption resumes,
     Lag lag,
-    Commands commands) {
+    Commands commands,
+    Redundancy redundancy) {
   /** A new speaker gets this long to be chosen before it runs its first demotion. */
   private static final long START_NANOS = 4_000_000_000L;
 
@@ -40,25 +41,27 @@ public record State(
     LOST
   }
 
+  /** The precedence of a last primary that did not give the service up by choice. */
+  public enum Resumption {
+    NO,
+    /** It has booted, or its speaker has restarted. */
+    IF_HEALTHY,
+    /** It has stopped a healthy application itself, so failing checks say nothing against it. */
+    ALWAYS
+  }
+
   /**
    * The host's part in a vote.
    *
    * @param bid the term that it asks for, or {@link Term#NONE}
    * @param token of its last bid
    * @param votedToken of the last bid that it has voted for
-   * @param unproven its memory from before its term, until {@code onClaim} may have had an effect
+   * @param unproven its memory from before its term, until a client may have reached it in that
+   *     term
    * @param workedCopy its {@link Memory#copy} when its application last passed the checks
    */
   public record Candidacy(
       Term bid, long token, long votedToken, @Nullable Memory unproven, long workedCopy) {}
-
-  /**
-   * What the standby check has shown.
-   *
-   * @param failingNanos how long it has failed
-   * @param behind whether the primary may have had writes in that time
-   */
-  public record Lag(long failingNanos, boolean behind) {}
 
   /**
    * Returns the state of a speaker that starts.
@@ -76,8 +79,18 @@ public record State(
         new Candidacy(Term.NONE, stored.token(), 0, null, stored.copy()),
         watching ? Watch.KEPT : Watch.LOST,
         inherits ? 1 : 0,
-        stored.served().isHeldBy(host),
-        new Lag(/* failingNanos= */ 0, /* behind= */ true),
-        Commands.IDLE.waiting(inherits ? 0 : START_NANOS));
+        stored.served().isHeldBy(host) ? Resumption.IF_HEALTHY : Resumption.NO,
+        Lag.AT_START,
+        Commands.IDLE.waiting(inherits ? 0 : START_NANOS),
+        Redundancy.NONE);
+  }
+
+  /**
+   * Whether clients may reach the application at the service's IPs. That begins when {@code
+   * onClaim} has succeeded, so one that fails has confirmed no client's write, whatever it has
+   * done.
+   */
+  public boolean serves() {
+    return role.leads() && memory.serving();
   }
 }

@@ -52,7 +52,9 @@ public record Successors(Set<String> first, Set<String> failing, Set<String> unf
     boolean taken =
         reports.entrySet().stream()
             .anyMatch(it -> !it.getKey().equals(host) && it.getValue().isActive());
-    return own.resumes() && (own.role().mayWrite() || !taken);
+    boolean replaced =
+        reports.values().stream().anyMatch(it -> it.served().number() > own.served().number());
+    return own.resumes() && !replaced && (own.role().mayWrite() || !taken);
   }
 
   /**

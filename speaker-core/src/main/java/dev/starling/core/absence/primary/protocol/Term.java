@@ -2,7 +2,7 @@ package dev.starling.core.absence.primary.protocol;
 
 /**
  * The number of a promotion, and the host that it promotes. The number grows whenever another host
- * is promoted.
+ * is promoted, and when a primary goes on without its standbys.
  *
  * <p>Terms put the primaries of a service in order without a clock. If n1 last served in term 1,
  * and a voter knows of term 2, then n1 lacks the writes of that term. Without the numbers a
@@ -13,9 +13,6 @@ public record Term(long number, String holder) {
   /** The term before the first promotion. */
   public static final Term NONE = new Term(0, "");
 
-  /** Stands for the promotions that a damaged term file had. */
-  public static final Term UNKNOWN = new Term(0, "?");
-
   private static final long LEAP = 1_000;
 
   /**
@@ -24,6 +21,10 @@ public record Term(long number, String holder) {
    */
   public static Term farAfter(long number, String holder) {
     return new Term((number / LEAP + 2) * LEAP, holder);
+  }
+
+  Term renamed(String from, String to) {
+    return isHeldBy(from) ? new Term(number, to) : this;
   }
 
   public boolean isHeldBy(String host) {

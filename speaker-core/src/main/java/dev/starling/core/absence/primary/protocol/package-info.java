@@ -1,17 +1,20 @@
 /**
  * The rules that give a service one primary, as one state machine without a clock or a network.
- * Pure. {@code PrimaryCheckerTest} drives it through every order of a small set of faults, and
- * shows a bad history for each of the five rules when that rule is turned off:
+ * Pure. A promotion needs the three facts of a {@code Clearance}, and what is unknown blocks it.
+ * {@code PrimaryCheckerTest} drives the machine through every order of a small set of faults, and
+ * shows a bad history for each rule when that rule is turned off.
  *
  * <ul>
- *   <li><i>Memory</i> ({@code TermHistory}): a host that has missed a promotion is not promoted.
- *   <li><i>Proof</i> ({@code Rivals}): nobody is promoted until the old primary has certainly
- *       stopped.
- *   <li><i>Tie</i> ({@code Rivals}): half of the hosts are a quorum only with a witness or a fence.
- *   <li><i>Stay</i> ({@code Rivals}): a primary stays while no rival can be promoted, and no
- *       longer.
- *   <li><i>Fitness</i> ({@code PrimaryMachine}): a standby that has fallen behind is not promoted.
+ *   <li><i>The old primary has stopped</i> ({@code Rivals}): by its own demotion, a fence, or a
+ *       silence that it cannot outlast. A failed check or an edit is no proof.
+ *   <li><i>This host is current</i> ({@code OwnData}, {@code Lag}, {@code TermHistory}): it has
+ *       missed no promotion, and has not fallen behind.
+ *   <li><i>This side may decide</i> ({@code Rivals}, {@code TermHistory}): it has a quorum, or wins
+ *       a tie by a witness or a fence, and enough of its hosts have a record.
  * </ul>
+ *
+ * <p>A primary stays while no rival can be promoted, and no longer. {@code Redundancy} lets it go
+ * on without its standbys.
  */
 @NullMarked
 package dev.starling.core.absence.primary.protocol;
