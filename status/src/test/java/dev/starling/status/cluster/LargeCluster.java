@@ -1,6 +1,5 @@
 package dev.starling.status.cluster;
 
-import dev.starling.core.Cast;
 import dev.starling.core.Description;
 import dev.starling.core.Event;
 import dev.starling.core.PeerMessage;
@@ -9,8 +8,12 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.Speaker;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
+import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.Eligibility;
@@ -86,7 +89,20 @@ public final class LargeCluster {
             Set.of(),
             /* reservesHostAddresses= */ true);
     var plan = new Plan(new TreeSet<>(nodes), services);
-    core.step(Cast.planChanged(plan, policy, /* asked= */ false), now, now);
+    var change =
+        new Event.PlanChanged(
+            plan,
+            policy,
+            /* asked= */ false,
+            /* fromFile= */ false,
+            PlacementRules.NONE,
+            Map.of(),
+            BgpPlan.NONE,
+            Map.of(),
+            HashOrders.NONE,
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE);
+    core.step(change, now, now);
     core.step(new Event.LinksConfigured(), now, now);
     if (up > 0) {
       core.step(
