@@ -14,8 +14,11 @@ import dev.starling.kube.accept.rules.AcceptedCodec;
 import dev.starling.kube.accept.rules.Configuration;
 import dev.starling.kube.assign.json.Bodies;
 import dev.starling.kube.assign.json.ClaimReader;
+import dev.starling.kube.egress.json.EgressReaders;
+import dev.starling.kube.egress.rules.SourcePorts;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.bgp.BgpKind;
+import dev.starling.kube.plan.egress.PortRange;
 import dev.starling.kube.watch.cache.BgpCache;
 import dev.starling.kube.watch.cache.KubeCache;
 import dev.starling.membership.KeyFile;
@@ -55,9 +58,10 @@ class StoredFilesTest {
     Baseline.assertKept("key-file.txt", Lines.values("keyId", ids));
   }
 
-  @Test
-  void theFileOfKeygenHasOneKey() {
-    KeyFile file = KeyFile.parse(Baseline.text("files/9227522f/keys"));
+  @ParameterizedTest
+  @ValueSource(strings = {"9227522f", "27105c41"})
+  void theFileOfKeygenHasOneKey(String release) {
+    KeyFile file = KeyFile.parse(Baseline.text("files/" + release + "/keys"));
 
     assertThat(file.faults()).isEmpty();
     assertThat(file.keys()).hasSize(1);
@@ -84,7 +88,7 @@ class StoredFilesTest {
 
   /** The files lose no value, and the last release reads them after a rollback. */
   @ParameterizedTest
-  @ValueSource(strings = {"", "67440cb8/", "9227522f/"})
+  @ValueSource(strings = {"", "67440cb8/", "9227522f/", "27105c41/"})
   void bothCachesAreWrittenInTheSameFormat(String release, @TempDir Path old, @TempDir Path folder)
       throws IOException {
     Path stored = Baseline.copy(release + "cache", old);
@@ -132,9 +136,9 @@ class StoredFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"accepted", "accepted-compressed"})
+  @ValueSource(strings = {"9227522f/accepted", "9227522f/accepted-compressed", "27105c41/accepted"})
   void aKeptIpOpensWithItsPool(String name) throws IOException {
-    Accepted accepted = AcceptedCodec.read(Baseline.text("files/9227522f/" + name));
+    Accepted accepted = AcceptedCodec.read(Baseline.text("files/" + name));
     Accepted.Kept kept = requireNonNull(accepted.kept().get("uid-web"));
 
     assertThat(kept.ips()).containsExactly(ServiceIp.of("198.51.100.1"));
@@ -145,7 +149,7 @@ class StoredFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "9227522f/"})
+  @ValueSource(strings = {"", "9227522f/", "27105c41/"})
   void aClaimIsReadAndWrittenInFormat1(String release) throws IOException {
     String stored = Baseline.text("files/" + release + "claim.json");
     try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), stored)) {
@@ -154,6 +158,26 @@ class StoredFilesTest {
       Baseline.assertKept(
           "claim.txt", Lines.jsonValues(Bodies.newClaim(claim.ip(), claim.holders())));
     }
+  }
+
+  @Test
+  void anIpThatHasYieldedOpensWithTheOtherMachine() throws IOException {
+    Accepted accepted = AcceptedCodec.read(Baseline.text("files/27105c41/accepted"));
+
+    assertThat(accepted.yielded())
+        .isEqualTo(Map.of(ServiceIp.of("198.51.100.1"), "02:00:00:00:00:09"));
+  }
+
+  @Test
+  void theSourcePortsAreReadAndWrittenInFormat1() {
+    String stored = Baseline.text("files/27105c41/source-ports");
+    SourcePorts ports = SourcePorts.parse(stored);
+
+    assertThat(ports.of("n1")).containsExactly(new PortRange(49_152, 65_535));
+    assertThat(ports.of("n2"))
+        .containsExactly(new PortRange(32_768, 40_959), new PortRange(1_024, 2_047));
+    assertThat(ports.text()).isEqualTo(stored);
+    assertThat(EgressReaders.PORTS_ANNOTATION).isEqualTo("starling.dev/ports");
   }
 
   @Test

@@ -9,19 +9,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The release file that a released speaker has left in its state folder. */
 class StoredReleasesTest {
-  private static final String STORED = "/dev/starling/speaker/compat/files/9227522f/release";
   private static final String DEMOTE = "/usr/local/bin/demote";
 
-  @Test
-  void theReleaseFileOpens(@TempDir Path folder) throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"9227522f", "27105c41"})
+  void theReleaseFileOpens(String release, @TempDir Path folder) throws IOException {
+    String stored = "/dev/starling/speaker/compat/files/" + release + "/release";
     Path file = folder.resolve("release-%2Fetc%2Fstarling%2Fstarling.yaml");
-    try (InputStream in = getClass().getResourceAsStream(STORED)) {
-      Files.copy(requireNonNull(in, STORED), file);
+    try (InputStream in = getClass().getResourceAsStream(stored)) {
+      Files.copy(requireNonNull(in, stored), file);
     }
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     Path boot = Files.writeString(folder.resolve("boot"), "first\n");

@@ -22,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that the speakers of each release have left in their state folder. */
 class StoredStateTest {
-  static final List<String> RELEASES = List.of("67440cb8", "9227522f");
+  static final List<String> RELEASES = List.of("67440cb8", "9227522f", "27105c41");
 
   private static final ServiceIp IP = ServiceIp.of("192.0.2.80");
   private static final ServiceIp IPV6 = ServiceIp.of("2001:db8::80");
@@ -86,8 +87,17 @@ class StoredStateTest {
   }
 
   @Test
-  void thePauseFileOpens() throws IOException {
-    copy("9227522f", "pause-shop");
+  void aPauseWithANameOpens() throws IOException {
+    copy("27105c41", "pause-shop@apt");
+
+    assertThat(new PauseFile(folder.resolve("pause-shop"), boot()).load())
+        .containsExactly(new PauseFile.Pause("web", "apt", 8_000_000_000L, "2026-01-02T03:04:04Z"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"9227522f", "27105c41"})
+  void thePauseFileOpens(String release) throws IOException {
+    copy(release, "pause-shop");
     List<Event> posted = new ArrayList<>();
 
     new PauseSwitch("n1", new PauseFile(folder.resolve("pause-shop"), boot())).restore(posted::add);
