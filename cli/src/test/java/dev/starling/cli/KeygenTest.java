@@ -41,15 +41,14 @@ class KeygenTest {
 
   @ParameterizedTest
   @CsvSource({
-    "rwxr-xr-x, rw-r--r--, 2, true",
-    "rwxr-xr-x, rw-----w-, 2, true",
-    "rwxr-xr-x, rw-rw----, 0, true",
-    "rwx------, rw-r--r--, 0, true",
-    "rwxr-xr-x, rw-r-----, 0, false"
+    "rwxr-xr-x, rw-r--r--, true",
+    "rwxr-xr-x, rw-----w-, true",
+    "rwxr-xr-x, rw-rw----, true",
+    "rwx------, rw-r--r--, true",
+    "rwxr-xr-x, rw-r-----, false"
   })
-  void checkRefusesAKeyThatEveryUserCanReadOrChange(
-      String folderMode, String keyMode, int code, boolean advises, @TempDir Path folder)
-      throws IOException {
+  void checkWarnsOfAKeyThatEveryUserCanReadOrChange(
+      String folderMode, String keyMode, boolean advises, @TempDir Path folder) throws IOException {
     Path key = folder.resolve("key");
     run("keygen", "-o", key.toString());
     Path settings = folder.resolve("starling.yaml");
@@ -57,7 +56,7 @@ class KeygenTest {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(folderMode));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString(keyMode));
 
-    assertThat(run("check", settings.toString())).isEqualTo(code);
+    assertThat(run("check", settings.toString())).isZero();
     assertThat(output.toString().contains("chmod g-w,o= " + key)).isEqualTo(advises);
   }
 

@@ -8,6 +8,7 @@ import dev.starling.cli.KeyCheck;
 import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.Plural;
 import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.Fault;
 import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.AssignReview;
@@ -106,6 +107,9 @@ public final class CheckCommand implements Command {
     }
     reading.faults().forEach(fault -> console.err().println(fault.text(name)));
     List<String> warnings = new ArrayList<>();
+    for (Fault each : reading.leftOut()) {
+      warnings.add(each.path() + ": " + each.problem() + "; " + each.remedy());
+    }
     String keyFile = reading.keyFile();
     Path key = keyFile == null ? null : SettingsFiles.keyFile(place, keyFile);
     String fault =
@@ -242,9 +246,6 @@ public final class CheckCommand implements Command {
       }
       var key = new SecretFile(SecretFile.Kind.KEY, file);
       if (!single && key.isExposed()) {
-        if (fault == null && key.isOpenToAll()) {
-          return key.advice();
-        }
         warnings.add("keyFile: " + key.advice());
       }
       return fault == null ? null : file + ": " + fault;

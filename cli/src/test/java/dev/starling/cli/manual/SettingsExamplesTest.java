@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,33 @@ class SettingsExamplesTest {
   @MethodSource("examples")
   void eachExampleOfTheManualIsAccepted(YamlExample example) throws IOException {
     check(example);
+  }
+
+  /** A release keeps this file, so that no later one refuses an example of its manual. */
+  @AfterAll
+  static void writeTheExamplesAsWholeFiles() throws IOException {
+    List<String> files = new ArrayList<>();
+    for (YamlExample example : examples()) {
+      example.settings().forEach(settings -> files.add(completed(settings)));
+    }
+    Path compat = Files.createDirectories(Path.of("target", "compat"));
+    Files.writeString(compat.resolve("manual.yaml"), String.join("---\n", files));
+  }
+
+  @Test
+  void aPrimaryWithItsOwnDrainIsAcceptedWithAWarning() throws IOException {
+    write("key", "a-key\n");
+    String service = "{name: db, ips: [192.0.2.100], onClaim: [/bin/true], connections.drain: 5m}";
+    Path file = write("starling.yaml", completed("services: [" + service + "]"));
+    StringWriter output = new StringWriter();
+    Console console = new Console(new PrintWriter(output), new PrintWriter(output));
+
+    int code = new Starling(_ -> 1, _ -> null, "test").run(console, "check", file.toString());
+
+    assertThat(code).isZero();
+    assertThat(output.toString())
+        .contains("warning: services[0].connections.drain: is left out, because the old primary")
+        .contains("remove it, or give promotes: false");
   }
 
   @Test

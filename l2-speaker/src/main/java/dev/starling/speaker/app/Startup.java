@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -95,10 +94,6 @@ final class Startup {
           source,
           faults.stream().map(it -> it.reveal()).toList(),
           unreadable ? EXIT_FAILED : EXIT_BAD_FILE);
-    }
-    Optional<String> exposed = source.exposedKey();
-    if (exposed.isPresent()) {
-      return new Attempt(source, List.of(exposed.get()), EXIT_BAD_FILE);
     }
     KubernetesSection kubernetes = source.inForce().kubernetes();
     if (kubernetes != null && !KubernetesPlanSource.hasApiServer(kubernetes)) {

@@ -6,9 +6,12 @@ import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Settings;
 import dev.starling.settings.config.Surroundings;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsSurfaceTest {
   private static final Surroundings HOST = new Surroundings("n1", "192.0.2.1", "starling-system");
@@ -81,28 +84,54 @@ class SettingsSurfaceTest {
             "kubernetes-feb4e099",
             "host-d42ecceb",
             "host-67440cb8",
-            "host-9227522f")) {
-      lines.addAll(read(name, upgraded(name)));
+            "host-9227522f",
+            "host-27105c41",
+            "voter-27105c41",
+            "kubernetes-27105c41")) {
+      lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
     }
     Baseline.assertKept("settings-files.txt", lines);
   }
 
-  /** The settings refuse a primary with a drain, so that file gets the changelog's upgrade step. */
-  private static String upgraded(String name) {
-    String text = Baseline.text("files/" + name + ".yaml");
-    return name.equals("host-e5bce61e")
-        ? text.replace("    onClaim:", "    promotes: false\n    onClaim:")
-        : text;
+  /** A rule that refuses one of these would stop a user's hosts. Use {@code Value.leaveOut}. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ff1b15e",
+        "31c7adf5",
+        "e5bce61e",
+        "89306565",
+        "feb4e099",
+        "d42ecceb",
+        "67440cb8",
+        "9227522f",
+        "27105c41"
+      })
+  void eachExampleOfAReleasedManualOpens(String release) {
+    var host = new Surroundings("n1", /* bind= */ null, "starling-system");
+    String[] examples = Baseline.text("files/manuals/" + release + ".yaml").split("(?m)^---\n", -1);
+
+    assertThat(examples)
+        .hasSizeGreaterThan(1)
+        .allSatisfy(it -> assertThat(ConfigFile.read(it, host).faults()).as(it).isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void aFileWithoutAByteOrderMarkOpens(String encoding) {
+    String text = Baseline.text("files/host.yaml");
+
+    assertThat(ConfigFile.read(text.getBytes(Charset.forName(encoding)), HOST))
+        .isEqualTo(ConfigFile.read(text, HOST));
   }
 
   private static boolean isAllowed(String keyMinMax) {
     String[] words = keyMinMax.split(" ", -1);
     return Settings.ALL.stream()
-        .anyMatch(
-            setting ->
-                setting.key().equals(words[0])
-                    && setting.min() <= Long.parseLong(words[1])
-                    && setting.max() >= Long.parseLong(words[2]));
+        .anyMatch(setting ->
+            setting.key().equals(words[0])
+                && setting.min() <= Long.parseLong(words[1])
+                && setting.max() >= Long.parseLong(words[2]));
   }
 
   private static List<String> read(String name, String yaml) {

@@ -18,12 +18,14 @@ public final class ConfigFile {
    * A file's settings or faults, and what is known of its key file even if other settings have
    * faults.
    *
+   * @param leftOut the settings that are unsafe, and that {@code config} therefore lacks
    * @param keyFile as the file spells it; null if the file names none that is usable
    * @param kubernetes whether the file has that section, so that its key file is a Secret
    * @param config all settings; null if the file has faults
    */
   public record Reading(
       List<Fault> faults,
+      List<Fault> leftOut,
       @Nullable String keyFile,
       boolean kubernetes,
       @Nullable SpeakerSettings config) {}
@@ -79,7 +81,8 @@ public final class ConfigFile {
     Fault other = Mistakes.otherFormat(content);
     List<Fault> shown = InlinePasswords.hidden(reading.faults(), content);
     return other == null
-        ? new Reading(shown, reading.keyFile(), reading.kubernetes(), /* config= */ null)
+        ? new Reading(
+            shown, reading.leftOut(), reading.keyFile(), reading.kubernetes(), /* config= */ null)
         : bad(List.of(other));
   }
 
@@ -109,6 +112,7 @@ public final class ConfigFile {
 
   /** Returns the reading of a file of which nothing is known but its faults. */
   static Reading bad(List<Fault> faults) {
-    return new Reading(faults, /* keyFile= */ null, /* kubernetes= */ false, /* config= */ null);
+    return new Reading(
+        faults, List.of(), /* keyFile= */ null, /* kubernetes= */ false, /* config= */ null);
   }
 }

@@ -63,7 +63,7 @@ final class ConfigReader {
     boolean byFile = file.raw(Settings.KUBERNETES) == null;
     SpeakerSettings config = settings(file, keyFile, byFile);
 
-    return new ConfigFile.Reading(faults.inOrder(), keyFile, !byFile, config);
+    return new ConfigFile.Reading(faults.inOrder(), faults.leftOut(), keyFile, !byFile, config);
   }
 
   private @Nullable SpeakerSettings settings(

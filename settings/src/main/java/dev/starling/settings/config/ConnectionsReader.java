@@ -84,14 +84,20 @@ public final class ConnectionsReader {
     if (drain == null || drain.isZero()) {
       return drain;
     }
-    if (obstacle != null && obstacle.alternative() != null) {
-      value.fault(
-          "cannot apply, because " + obstacle.cause(),
-          "remove it, or give " + obstacle.alternative());
-    } else if (drain.toSeconds() == 0) {
+    if (drain.toSeconds() == 0) {
       value.refuse("is too short", "give at least 1s, such as 5m, or 0s to turn it off");
       return null;
     }
-    return drain;
+    if (obstacle == null || obstacle.alternative() == null) {
+      return drain;
+    }
+    String remedy = "remove it, or give " + obstacle.alternative();
+    if (obstacle.equals(DrainObstacle.PRIMARY)) {
+      // Stored files have this pair of settings. No release has accepted the other obstacles.
+      value.leaveOut(obstacle.cause(), remedy);
+    } else {
+      value.fault("cannot apply, because " + obstacle.cause(), remedy);
+    }
+    return Duration.ZERO;
   }
 }

@@ -16,7 +16,7 @@ public record DrainObstacle(String cause, @Nullable String alternative) {
   private static final DrainObstacle LINK =
       new DrainObstacle(
           "with address: link the old owner's kernel would go on answering ARP", "address: owner");
-  private static final DrainObstacle PRIMARY =
+  static final DrainObstacle PRIMARY =
       new DrainObstacle(
           "the old primary would accept writes on its open connections beside the new one",
           "promotes: false if onClaim makes no primary");

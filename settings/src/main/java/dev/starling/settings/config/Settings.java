@@ -160,8 +160,8 @@ public final class Settings {
         .otherwise("`connections.drain`; `0s` with `onClaim` or `onRelease`")
         .doc(
             "How long this service's open connections stay with the old owner after a"
-                + " planned move. Not possible with `promotes`, `policy: unique` or `address:"
-                + " link`.");
+                + " planned move. Not possible with `policy: unique` or `address: link`. With"
+                + " `promotes` it is left out, with a warning.");
     ROWS.row("services[].connections.reset", Kind.FLAG)
         .otherwise("`connections.reset`")
         .doc(

@@ -111,6 +111,17 @@ public final class Value {
     place.faults.add(place.node, path(), place.origin + problem, remedy);
   }
 
+  /**
+   * Notes that the caller does not apply this value. Use it in place of {@link #fault} if any
+   * release has accepted the value. A refusal would leave a running speaker alone, and then stop
+   * each host at its next boot.
+   *
+   * @param cause a clause that does not quote the file, because the status shows it
+   */
+  public void leaveOut(String cause, String remedy) {
+    place.faults.leaveOut(place.node, path(), "is left out, because " + cause, remedy);
+  }
+
   /** Notes a fault in which {@code problem} follows the value. */
   public void refuse(String problem, String remedy) {
     fault(what() + " " + problem, remedy);

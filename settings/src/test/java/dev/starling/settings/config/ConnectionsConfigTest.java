@@ -34,6 +34,7 @@ class ConnectionsConfigTest {
           address: link                                  | 0   | true
           onClaim: [/bin/true]                           | 0   | true
           onClaim: [a], connections.drain: 0s            | 0   | true
+          onClaim: [a], connections.drain: 5m            | 0   | true
           onClaim: [a], promotes: no, connections.drain: 9s | 9 | true
           onRelease: [/bin/true], connections.drain: 10s | 10  | true
           """)
@@ -103,7 +104,6 @@ class ConnectionsConfigTest {
           """
           policy: unique, connections.drain: 5m | ''        | or give policy: available
           address: link, connections.drain: 5m  | ''        | answering ARP
-          onClaim: [a], connections.drain: 5m   | ''        | or give promotes: false
           connections: true                     | ''        | such as {drain: 5m, reset: true}
           connections.drain: true               | ''        | is not a duration
           connections.drain: 300                | ''        | has no unit

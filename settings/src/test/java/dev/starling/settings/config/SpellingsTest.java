@@ -185,14 +185,6 @@ class SpellingsTest {
         .isEqualTo(good(PLAIN));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void aMissingByteOrderMarkIsNamed(String encoding) {
-    assertThat(ConfigFile.read(PLAIN.getBytes(Charset.forName(encoding)), HOST).faults())
-        .singleElement()
-        .satisfies(fault -> assertThat(fault.text("f")).contains("without a byte order mark"));
-  }
-
   @Test
   void aCommentMayBeInAnotherEncoding() {
     assertThat(ConfigFile.read(("# Büro\n" + PLAIN).getBytes(ISO_8859_1), HOST).config())

@@ -2,10 +2,12 @@ package dev.starling.speaker.source.file;
 
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Encodings;
+import dev.starling.settings.config.Fault;
 import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.Settings;
 import dev.starling.settings.config.SpeakerSettings;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +43,7 @@ public final class FileSource {
   private final WatchedFile configFile;
   private ConfigFile.Reading reading =
       new ConfigFile.Reading(
-          List.of(), /* keyFile= */ null, /* kubernetes= */ false, /* config= */ null);
+          List.of(), List.of(), /* keyFile= */ null, /* kubernetes= */ false, /* config= */ null);
   private @Nullable String unreadable;
   private @Nullable String unsafe;
   private @Nullable WatchedFile keyFile;
@@ -52,6 +55,7 @@ public final class FileSource {
   private final SecretGuard secrets = new SecretGuard(SecretFile::makePrivate);
   private List<KeyText> keys = List.of();
   private List<PrivateText> faults = List.of();
+  private volatile List<Problem> leftOut = List.of();
   private @Nullable SettingsBackup backup;
   private UnaryOperator<SpeakerSettings> defaults = UnaryOperator.identity();
   private byte[] bytes = new byte[0];
@@ -138,14 +142,12 @@ public final class FileSource {
     return keys;
   }
 
-  /** Returns why a speaker must not start with the key file in force: every user has access. */
-  public Optional<String> exposedKey() {
-    return secrets.startFault().map(fault -> name + ": " + fault);
-  }
-
-  /** Returns the secret files to which every user has access. Any thread may call it. */
+  /**
+   * Returns the secret files to which every user has access, and what is left out of the settings
+   * in force. Any thread may call it.
+   */
   public List<Problem> problems() {
-    return secrets.problems();
+    return Stream.concat(secrets.problems().stream(), leftOut.stream()).toList();
   }
 
   /** Whether the files have faults now. */
@@ -200,11 +202,10 @@ public final class FileSource {
   private Optional<Outcome> startFrom(SettingsBackup kept, WatchedFile.Content refused) {
     deferred = refused;
     return kept.read()
-        .map(
-            content -> {
-              reading = parse(content);
-              return review(kept.path(), /* changed= */ true, /* asked= */ true);
-            })
+        .map(content -> {
+          reading = parse(content);
+          return review(kept.path(), /* changed= */ true, /* asked= */ true);
+        })
         .filter(Outcome.Applied.class::isInstance);
   }
 
@@ -309,6 +310,7 @@ public final class FileSource {
           unreadable != null || (keyUnreadable != null && !badStart) || passwords.isAnyUnreadable();
       return told && !asked ? new Outcome.Unchanged() : new Outcome.Refused(found, noFile);
     }
+    leftOut = reading.leftOut().stream().map(FileSource::problemOf).toList();
     SpeakerSettings whole =
         defaults.apply(Objects.requireNonNull(reading.config()).withPasswords(passwords.byFile()));
     if (whole.equals(config) && latestKeys.keys().equals(keys)) {
@@ -324,6 +326,14 @@ public final class FileSource {
     }
     keys = latestKeys.keys();
     return new Outcome.Applied(whole, keys);
+  }
+
+  private static Problem problemOf(Fault setting) {
+    String remedy = setting.remedy();
+    return ProblemCode.SETTING_LEFT_OUT.of(
+        "The setting %s in line %d %s."
+            .formatted(setting.path(), setting.line(), setting.problem()),
+        Character.toUpperCase(remedy.charAt(0)) + remedy.substring(1) + ".");
   }
 
   private List<PrivateText> settingsFaults() {

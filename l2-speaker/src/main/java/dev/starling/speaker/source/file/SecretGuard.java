@@ -11,7 +11,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * Keeps other users away from the secret files of the settings in force. It makes an exposed file
  * private, and reports one that stays open to every user, as on a read-only mount.
  *
- * <p>A user who reads the key can claim any IP, so an open key also prevents a start. It never ends
- * a running speaker, and blocks no reload: a stray {@code chmod} on all hosts must not be an
- * outage.
+ * <p>An open file stops no speaker, and blocks no start or reload. The peers would still accept the
+ * exposed key, so a refusal protects nothing. And a stray {@code chmod} on all hosts would become
+ * an outage at their next boot.
  */
 final class SecretGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SecretGuard.class);
@@ -97,19 +96,6 @@ final class SecretGuard {
     return "";
   }
 
-  /** Returns why a speaker must not start. */
-  Optional<String> startFault() {
-    return open.stream()
-        .filter(this::preventsStart)
-        .findFirst()
-        .map(it -> "keyFile: " + describe(it) + "; as root on the host, run: " + it.file.command());
-  }
-
-  /** A Secret that is mounted by {@code subPath} looks open, though only its Pod can reach it. */
-  private boolean preventsStart(Open each) {
-    return onHost && each.file.kind() == SecretFile.Kind.KEY;
-  }
-
   /** Returns a problem for each open file. Any thread may call it. */
   List<Problem> problems() {
     return open.stream().map(this::problem).toList();
@@ -121,8 +107,7 @@ final class SecretGuard {
             ? "Run `" + each.file.command() + "` as root on the host, and replace the secret."
             : "Give its volume the `defaultMode` 0400.";
     return ProblemCode.SECRET_EXPOSED.of(
-        "The " + each.file.kind().setting() + " is exposed: " + describe(each) + ".",
-        remedy + (preventsStart(each) ? " Until then, no new speaker starts on this host." : ""));
+        "The " + each.file.kind().setting() + " is exposed: " + describe(each) + ".", remedy);
   }
 
   private static String describe(Open each) {

@@ -68,7 +68,6 @@ class SecretFilesTest {
     source.poll(false);
     assertThat(mode(name)).isEqualTo(left);
     assertThat(source.problems()).isEmpty();
-    assertThat(source.exposedKey()).isEmpty();
   }
 
   @ParameterizedTest
@@ -88,29 +87,23 @@ class SecretFilesTest {
 
     assertThat(mode("client")).isEqualTo(OPEN);
     assertThat(source.problems()).extracting(Problem::cause).containsExactly("secret_exposed");
-    assertThat(source.exposedKey()).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"key, true", "password, false", "webhook, false"})
-  void onAReadOnlyMountEachOpenFileIsReportedAndAnOpenKeyPreventsAStart(String name, boolean stops)
-      throws IOException {
+  @CsvSource({"key", "password", "webhook"})
+  void onAReadOnlyMountEachOpenFileIsReported(String name) throws IOException {
     SecretGuard guard = readOnlyGuard();
     chmod(name, OPEN);
     guard.protect();
 
     assertThat(guard.problems())
         .singleElement()
-        .matches(
-            it ->
-                it.message()
-                    .contains(name + ", and the speaker cannot make it private (Read-only"));
-    assertThat(guard.startFault().isPresent()).isEqualTo(stops);
+        .matches(it ->
+            it.message().contains(name + ", and the speaker cannot make it private (Read-only"));
 
     chmod(name, "rw-r-----");
     guard.protect();
     assertThat(guard.problems()).isEmpty();
-    assertThat(guard.startFault()).isEmpty();
   }
 
   @Test

@@ -15,6 +15,7 @@ public final class Faults {
   private static final int MAX_SHOWN = 60;
 
   private final List<Fault> told = new ArrayList<>();
+  private final List<Fault> leftOut = new ArrayList<>();
   private int count;
 
   /** Notes a fault at a node. */
@@ -27,6 +28,18 @@ public final class Faults {
     if (told.size() < MAX_TOLD) {
       told.add(fault);
     }
+  }
+
+  /** Notes a setting that is not applied. It is no fault, so the file stays valid. */
+  public void leaveOut(YamlNode at, String path, String problem, String remedy) {
+    if (leftOut.size() < MAX_TOLD) {
+      leftOut.add(new Fault(at.line(), at.column(), path, problem, remedy));
+    }
+  }
+
+  /** Returns the first {@link #MAX_TOLD} settings that are not applied. */
+  public List<Fault> leftOut() {
+    return List.copyOf(leftOut);
   }
 
   /** How many so far, the untold ones as well. */

@@ -282,7 +282,7 @@ public final class YamlTree {
     String problem = String.format(Locale.ROOT, "not YAML: character U+%04X", e.getCodePoint());
     String remedy =
         e.getCodePoint() == 0
-            ? "the file is binary, or UTF-16 without a byte order mark; save it as UTF-8"
+            ? "the file is binary; save it as UTF-8"
             : "remove it, or spell it in double quotes as \\u";
     return new Fault(line, column, "", problem, remedy);
   }

@@ -47,6 +47,12 @@ public enum ProblemCode implements ProblemKind {
    */
   SECRET_EXPOSED(Topic.SPEAKER, Severity.WARNING),
   /**
+   * The speaker runs without [a setting that is
+   * unsafe](../guides/upgrading.md#settings-that-have-become-unsafe). Change the file as the
+   * problem says, and reload.
+   */
+  SETTING_LEFT_OUT(Topic.SPEAKER, Severity.WARNING),
+  /**
    * This speaker reaches at most half of the nodes, and several are missing. They may be running
    * behind a network partition. Run `starling doctor` here, and `starling status` on a missing
    * node.
