@@ -32,8 +32,12 @@ services:
   # A primary with a standby (docs/guides/primary.md):
   # - name: db
   #   ips: [192.0.2.101]
+  #   prefer: [n1]        # the host that has the data now
   #   onClaim: [/etc/starling/promote]
   #   onRelease: [/etc/starling/demote]
+  #   checks:
+  #     - {exec: [/usr/bin/pg_isready], timeout: 1s}
+  #     - {exec: [/etc/starling/is-streaming], when: standby}
 
   # An IP that each healthy host announces to the routers below (docs/guides/bgp.md):
   # - name: anycast

@@ -63,7 +63,11 @@ final class MixedHost {
   String routeCommand = "route";
   boolean hasExtraIp;
 
+  boolean hasDatabase = true;
   boolean checksQuickly;
+
+  /** The peers that this host's file leaves out. */
+  Set<String> unlisted = Set.of();
 
   /** Whether a database that promotes has a standby check, and whether that passes. */
   boolean checksStandby = true;
@@ -93,8 +97,10 @@ final class MixedHost {
   boolean releaseFails;
   boolean claimFails;
 
-  /** Runs just before each {@code onClaim}. */
+  /** These run just before each {@code onClaim} and {@code onRelease}. */
   Runnable beforePromotion = () -> {};
+
+  Runnable beforeDemotion = () -> {};
 
   /** Whether the database has left, and {@code onRelease} has waited for a drain since. */
   boolean retiring;
@@ -392,6 +398,7 @@ final class MixedHost {
   /** Writes the file. A speaker that runs reloads it. */
   void save() {
     cluster.say(name + " has " + ips + (drained ? ", drained" : ""));
+    boolean hadDatabase = file.services().stream().anyMatch(it -> it.name().equals("db"));
     file = settings.file(this, cluster.network);
     SimNode node = node();
     cluster.whenAwake(
@@ -400,6 +407,9 @@ final class MixedHost {
           configureCommands();
           cluster.step(node, ProviderSettings.routeCommands(file));
           cluster.step(node, plan());
+          if (hadDatabase != hasDatabase) {
+            postHealth();
+          }
         });
   }
 
@@ -518,6 +528,9 @@ final class MixedHost {
       writable = true;
     }
     promoted = start.run().change().owned();
+    if (!promoted) {
+      beforeDemotion.run();
+    }
     hasRunCommand = true;
     started.add(start);
     promotions += promoted ? 1 : 0;
@@ -548,44 +561,8 @@ final class MixedHost {
     cluster.timeline.in(nanos, () -> cluster.whenAwake(node, action));
   }
 
-  /**
-   * Returns what the speaker reports. Of the checks it has only those that follow {@link #sick}.
-   */
   Verdicts.Member report() {
-    SimNode node = node();
-    return new Verdicts.Member(
-        node.speaker.snapshot(node.detector.leaseUntilNanos(), cluster.nowNanos()).get(),
-        file,
-        node.speaker.diagnosis().problems(),
-        bgp(),
-        file.services().stream().filter(it -> !it.checks().isEmpty()).map(this::check).toList());
-  }
-
-  private ApplicationStatus.Check check(ServiceSettings service) {
-    var state = sick ? CheckVerdict.State.FAILING : CheckVerdict.State.PASSING;
-    return new CheckState(
-            tested ? new CheckVerdict(state, 0) : CheckVerdict.UNTESTED,
-            0,
-            0,
-            0,
-            0,
-            PrivateText.NONE,
-            0)
-        .report(service.name(), "tcp", service.checks().getFirst().penalty(), false, 0);
-  }
-
-  private BgpReport bgp() {
-    if (!cluster.router.runsOn(index)) {
-      return BgpReport.NONE;
-    }
-    Effect.SetRoutes request = cluster.router.request(index);
-    String state = cluster.router.isEstablished(index) ? "Established" : "Active";
-    var session = new FrrState.SessionState(state, 0, 0, 0, 0, "", Map.of(), Map.of());
-    var sessions = Map.of(ServiceNetwork.ROUTER.text(), session);
-    return new BgpReport(
-        request.status(),
-        request.routing(),
-        new FrrState(List.of(), sessions, Map.of(), List.of(), true, 0));
+    return new MixedReport(cluster, this, tested).member();
   }
 
   @Override

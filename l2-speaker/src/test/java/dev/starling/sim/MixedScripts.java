@@ -2,6 +2,8 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.histories.script.Simulation;
+import java.util.HashSet;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.script.Expected;
@@ -9,7 +11,6 @@ import dev.starling.histories.script.Script;
 import dev.starling.histories.script.Service;
 import dev.starling.histories.script.Simulation.Feature;
 import dev.starling.histories.search.Violation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -24,10 +25,24 @@ final class MixedScripts {
 
   private MixedScripts() {}
 
+  /** Runs a stored script with a plain IP, and with a primary. */
+  static void checkBothWays(Script script, MixedExcuses excuses) {
+    check(script, excuses);
+    if (script.simulation().has(Feature.ONE_SERVICE)) {
+      Simulation other = script.simulation().toggled(Feature.PROMOTES);
+      check(
+          new Script(script.setup(), script.pace(), other, script.expected(), script.lines()),
+          excuses);
+    }
+  }
+
+  /** Runs a script as it is written. */
   static void check(Script script, MixedExcuses excuses) {
-    List<Expected> expected = script.expectedIn(Expected.Place.SIMULATION);
-    List<Expected> missing = new ArrayList<>(expected);
-    for (MixedPlayer player : players(script, excuses)) {
+    List<MixedPlayer> players = players(script, excuses);
+    Set<Expected> missing = new HashSet<>();
+    players.forEach(player -> missing.addAll(expectedOf(script, player)));
+    for (MixedPlayer player : players) {
+      List<Expected> expected = expectedOf(script, player);
       try {
         player.run();
       } catch (MixedPlayer.Failure e) {
@@ -45,6 +60,11 @@ final class MixedScripts {
     assertThat(missing)
         .as("expected failures that did not occur; if one is fixed, remove its line")
         .isEmpty();
+  }
+
+  private static List<Expected> expectedOf(Script script, MixedPlayer player) {
+    return script.expectedIn(
+        player.settings.promotes() ? Expected.Place.PRIMARY : Expected.Place.SIMULATION);
   }
 
   private static AssertionError unexpected(Violation found, AssertionError failure) {

@@ -107,7 +107,7 @@ record MixedSettings(
   SpeakerSettings file(MixedHost host, ServiceNetwork network) {
     List<String> peers = new ArrayList<>();
     for (int i = 0; i < size; i++) {
-      if (i != host.index) {
+      if (i != host.index && !host.unlisted.contains(SimNode.nameOf(i))) {
         peers.add(
             "{name: %s, address: %s}"
                 .formatted(SimNode.nameOf(i), network.bindOf(i).getHostAddress()));
@@ -117,7 +117,7 @@ record MixedSettings(
         """
         node: %s
         bind: %s
-        peers: %s
+        %s
         keyFile: key
         settle: 1s
         restartGrace: %sms
@@ -133,7 +133,7 @@ record MixedSettings(
             .formatted(
                 host.name,
                 network.bindOf(host.index).getHostAddress(),
-                peers,
+                peers.isEmpty() ? "oneNodeCluster: true" : "peers: " + peers,
                 GRACE_MILLIS,
                 host.drained,
                 connections ? "{drain: 1h, reset: true}" : "off",
@@ -149,6 +149,7 @@ record MixedSettings(
                 host.checksQuickly ? "1s" : "7s",
                 excludes ? "exclude" : "demote",
                 promotes && host.checksStandby ? "{tcp: 5434, when: standby}," : "");
+    text = host.hasDatabase ? text : text.substring(0, text.indexOf("  - {name: db"));
     return Configs.extended(withOtherServices(text, host));
   }
 

@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static dev.starling.sim.PrimaryRun.run;
 import dev.starling.core.Event;
 import dev.starling.core.Silence;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
@@ -23,99 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A service with {@code onClaim} and default settings has one primary, which never goes back. */
 class PrimarySimTest {
-  private static final int TIMINGS = Integer.getInteger("timings", 2);
-
-  /** One history. The judge of every mixed history also demands the order of the commands. */
-  private record Run(MixedPlayer player, MixedHost first, int from) {
-    void play(String lines) {
-      String text = "hosts " + player.hosts.size() + "\npace exact\n" + lines;
-      Script.parse("steps", text.replace("FIRST", first.name)).lines().forEach(player::play);
-    }
-
-    List<String> commands() {
-      return player
-          .cluster
-          .story()
-          .substring(from)
-          .lines()
-          .filter(line -> line.contains(" runs on"))
-          .map(line -> line.substring(line.indexOf(" runs on") - 2).replace(first.name, "first"))
-          .toList();
-    }
-
-    List<MixedHost> writable() {
-      return player.hosts.stream().filter(host -> host.writable).toList();
-    }
-
-    List<MixedHost> others() {
-      return player.hosts.stream().filter(host -> host != first).toList();
-    }
-
-    List<String> problems() {
-      return player.hosts.stream()
-          .filter(MixedHost::isAwake)
-          .flatMap(host -> host.node().speaker.diagnosis().problems().stream())
-          .map(Problem::cause)
-          .toList();
-    }
-
-    void post(MixedHost host, PrimaryReport report) {
-      player.cluster.step(host.node(), new Event.PrimaryReported(report));
-    }
-
-    void move(MixedHost asked, MixedHost target) {
-      post(asked, new PrimaryReport.MoveRequested("db", target.name, false));
-    }
-
-    /**
-     * Gives each host a quick health check for a while, so that a standby soon counts as behind.
-     */
-    void withStandbyChecks(Runnable steps) {
-      edit(host -> host.checksQuickly = true);
-      steps.run();
-      player.hosts.forEach(host -> setFollowing(host, true));
-      edit(host -> host.checksQuickly = false);
-    }
-
-    void edit(Consumer<MixedHost> change) {
-      for (MixedHost host : player.hosts) {
-        change.accept(host);
-        host.save();
-      }
-      play("wait 1s");
-    }
-
-    void setFollowing(MixedHost host, boolean follows) {
-      host.follows = follows;
-      if (host.isAwake()) {
-        post(host, new PrimaryReport.StandbyChecked("db", follows));
-      }
-    }
-
-    void expectSuccessor() {
-      assertThat(writable()).hasSize(1).doesNotContain(first);
-      assertThat(player.judge.invariants.serving()).isEqualTo(writable());
-    }
-
-    /** Lets time pass without the judge, which knows no failing command. */
-    void pass(long millis) {
-      player.cluster.runMillis(millis);
-    }
-  }
-
-  private static void run(int hosts, Consumer<Run> steps) {
-    Script script = Script.parse("primary", "hosts " + hosts + "\npace exact\n");
-    for (int timing = 0; timing < TIMINGS; timing++) {
-      var player = new MixedPlayer(script, Set.of(Service.DB), timing, new MixedExcuses());
-      player.run(
-          () -> {
-            MixedHost first = Objects.requireNonNull(player.judge.primary());
-            steps.accept(new Run(player, first, player.cluster.story().length()));
-            player.play(Line.Mark.REST);
-          });
-    }
-  }
-
   @ParameterizedTest
   @CsvSource({"2, port", "3, port", "4, port", "2, cable", "3, cable", "2, pause", "3, pause"})
   void anOutageOfHalfTheDelayRunsNoCommand(int hosts, String fault) {
@@ -173,7 +81,7 @@ class PrimarySimTest {
           assertThat(run.commands()).isEmpty();
           assertThat(run.problems()).contains("promotion_blocked");
           run.play("rest");
-          assertThat(run.writable()).containsExactly(run.first);
+          assertThat(run.writable()).containsExactly(run.first());
           assertThat(run.commands()).noneMatch(it -> it.contains("onRelease"));
         });
   }
@@ -194,7 +102,7 @@ class PrimarySimTest {
           run.pass(1_000);
           run.play("wait 0.01s");
           run.pass(20_000);
-          assertThat(run.writable()).doesNotContain(run.first);
+          assertThat(run.writable()).doesNotContain(run.first());
           run.play("rest");
           assertThat(run.commands()).noneMatch(it -> it.startsWith("first runs onClaim"));
         });
@@ -207,11 +115,11 @@ class PrimarySimTest {
         2,
         run -> {
           run.play(fault + " standby for 60s\nwait 6s\nrouter for 10s\nwait 9s");
-          assertThat(run.player.judge.invariants.serving()).containsExactly(run.first);
+          assertThat(run.player().judge.invariants.serving()).containsExactly(run.first());
           run.play("wait 2s");
           assertThat(run.commands()).noneMatch(it -> it.startsWith("first"));
           run.play("power FIRST for 2s\nwait 15s");
-          assertThat(run.writable()).containsExactly(run.first);
+          assertThat(run.writable()).containsExactly(run.first());
         });
   }
 
@@ -222,7 +130,7 @@ class PrimarySimTest {
         hosts,
         run -> {
           MixedHost target = run.others().getLast();
-          run.player.judge.expectMove();
+          run.player().judge.expectMove();
           run.move(run.others().getFirst(), target);
           run.pass(70_000);
           assertThat(run.commands())
@@ -239,7 +147,7 @@ class PrimarySimTest {
         run -> {
           MixedHost target = run.others().getLast();
           target.claimFails = true;
-          run.move(run.first, target);
+          run.move(run.first(), target);
           run.pass(2_000);
           assertThat(run.problems()).contains("promotion_failed");
           run.pass(6_000);
@@ -249,7 +157,7 @@ class PrimarySimTest {
           assertThat(run.writable()).hasSize(1).doesNotContain(target);
           target.claimFails = false;
           run.pass(61_000);
-          run.player.judge.expectMove();
+          run.player().judge.expectMove();
         });
   }
 
@@ -261,14 +169,14 @@ class PrimarySimTest {
         run -> {
           MixedHost standby = run.others().getFirst();
           for (MixedHost host :
-              primaryFirst ? List.of(run.first, standby) : List.of(standby, run.first)) {
-            host.ips = run.player.cluster.ips.subList(2, 3);
+              primaryFirst ? List.of(run.first(), standby) : List.of(standby, run.first())) {
+            host.ips = run.player().cluster.ips.subList(2, 3);
             host.save();
             run.pass(15_000);
-            assertThat(run.writable()).containsExactly(run.first);
+            assertThat(run.writable()).containsExactly(run.first());
           }
           assertThat(run.commands()).noneMatch(it -> it.startsWith(standby + " runs onClaim"));
-          assertThat(run.player.judge.invariants.serving()).containsExactly(run.first);
+          assertThat(run.player().judge.invariants.serving()).containsExactly(run.first());
         });
   }
 
@@ -279,7 +187,7 @@ class PrimarySimTest {
         run -> {
           MixedHost second = run.others().getFirst();
           run.play("power FIRST for 9s\nwait 8s\npower " + second + " for 20s\nwait 12s");
-          run.post(run.first, new PrimaryReport.MoveRequested("db", run.first.name, true));
+          run.post(run.first(), new PrimaryReport.MoveRequested("db", run.first().name, true));
           run.play("rest");
           assertThat(run.writable()).containsExactly(second);
           assertThat(run.commands()).noneMatch(it -> it.startsWith("first runs onClaim"));
@@ -291,11 +199,11 @@ class PrimarySimTest {
     run(
         2,
         run -> {
-          run.first.releaseFails = true;
-          run.move(run.first, run.others().getFirst());
+          run.first().releaseFails = true;
+          run.move(run.first(), run.others().getFirst());
           run.pass(1_000);
-          assertThat(run.player.judge.invariants.serving()).containsExactly(run.first);
-          run.first.releaseFails = false;
+          assertThat(run.player().judge.invariants.serving()).containsExactly(run.first());
+          run.first().releaseFails = false;
           run.play("drain FIRST for 2s");
         });
   }
@@ -345,12 +253,12 @@ class PrimarySimTest {
     run(
         2,
         run -> {
-          run.first.edges.diskHangs = true;
+          run.first().edges.diskHangs = true;
           run.play("drain FIRST for 9s\nwait 0.6s");
           run.expectSuccessor();
           run.play("wait 5s");
           assertThat(run.problems()).contains("term_not_stored");
-          run.first.edges.diskHangs = false;
+          run.first().edges.diskHangs = false;
         });
   }
 
@@ -361,11 +269,7 @@ class PrimarySimTest {
         hosts,
         run -> {
           List<String> fenced = new ArrayList<>();
-          for (MixedHost host : run.player.hosts) {
-            var settings = FilePlan.primaries(host.file());
-            run.post(host, new PrimaryReport.Configured(settings.peers(), 10_000_000_000L));
-            host.edges.fence = peer -> fenced.add(peer) && fenced.size() > 2;
-          }
+          run.setFence(peer -> fenced.add(peer) && fenced.size() > 2);
           run.play("wait 0.1s\n" + fault + " FIRST for 40s");
           while (fenced.size() < 3) {
             assertThat(run.commands()).isEmpty();
@@ -373,7 +277,7 @@ class PrimarySimTest {
           }
           run.play("power FIRST for 40s");
           run.pass(300);
-          assertThat(fenced).containsOnly(run.first.name);
+          assertThat(fenced).containsOnly(run.first().name);
           run.expectSuccessor();
         });
   }
@@ -384,13 +288,13 @@ class PrimarySimTest {
     run(
         hosts,
         run -> {
-          run.first.releaseMillis = 4_000;
+          run.first().releaseMillis = 4_000;
           run.play(fault + " FIRST for 9s");
           run.pass(3_900);
-          assertThat(run.writable()).containsExactly(run.first);
+          assertThat(run.writable()).containsExactly(run.first());
           run.pass(600);
           run.expectSuccessor();
-          run.first.releaseMillis = 0;
+          run.first().releaseMillis = 0;
         });
   }
 
@@ -400,36 +304,24 @@ class PrimarySimTest {
     run(
         hosts,
         run -> {
-          run.first.releaseFails = true;
+          run.first().releaseFails = true;
           run.play("drain FIRST for 8s");
           run.pass(8_000);
           assertThat(run.commands()).containsExactly("first runs onRelease: moved");
-          assertThat(run.player.hosts)
+          assertThat(run.player().hosts)
               .flatMap(host -> host.report().election().status().ips())
               .allMatch(ip -> ip.silence() == Silence.DEMOTION_FAILED);
           run.play("wait 0.01s");
           run.pass(1_000);
           run.play("wait 0.1s");
-          assertThat(run.player.judge.invariants.serving()).containsExactly(run.first);
-          assertThat(run.first.promoted).isTrue();
+          assertThat(run.player().judge.invariants.serving()).containsExactly(run.first());
+          assertThat(run.first().promoted).isTrue();
 
           run.play("drain FIRST for 12.1s");
           run.pass(1_000);
-          run.first.releaseFails = false;
+          run.first().releaseFails = false;
           run.pass(11_000);
           run.expectSuccessor();
-        });
-  }
-
-  @Test
-  void aDeadApplicationWhoseDemotionFailsBlocksNoFailover() {
-    run(
-        2,
-        run -> {
-          run.first.releaseFails = true;
-          run.play("db FIRST for 3s\nwait 0.5s");
-          assertThat(run.player.judge.invariants.serving()).hasSize(1).doesNotContain(run.first);
-          run.first.writable = false;
         });
   }
 
@@ -438,11 +330,11 @@ class PrimarySimTest {
     run(
         2,
         run -> {
-          run.first.releaseFails = true;
+          run.first().releaseFails = true;
           run.play("stop FIRST for 20s");
           run.pass(8_000);
-          assertThat(run.writable()).containsExactly(run.first);
-          run.first.releaseFails = false;
+          assertThat(run.writable()).containsExactly(run.first());
+          run.first().releaseFails = false;
           run.play("power FIRST for 10s");
           run.pass(3_500);
           run.expectSuccessor();
@@ -457,12 +349,12 @@ class PrimarySimTest {
           List<MixedHost> others = run.others();
           var snapshot = others.getLast().report().election();
           var forecast =
-              new WhatIf(snapshot, Set.of(run.first.name, others.getFirst().name), false);
+              new WhatIf(snapshot, Set.of(run.first().name, others.getFirst().name), false);
           assertThat(snapshot.outcome().rankings().values())
               .allMatch(ip -> forecast.owner(ip) == null);
           run.play("power FIRST for 15s\npower " + others.getFirst() + " for 15s\nwait 8s");
           assertThat(run.writable()).isEmpty();
-          run.player.cluster.step(others.getLast().node(), new Event.MissingNodesDismissed());
+          run.player().cluster.step(others.getLast().node(), new Event.MissingNodesDismissed());
           run.play("wait 0.5s");
           assertThat(run.writable()).containsExactly(others.getLast());
           run.play("rest");

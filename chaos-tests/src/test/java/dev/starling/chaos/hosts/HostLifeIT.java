@@ -39,6 +39,7 @@ class HostLifeIT {
           address: owner
           prefer: [n1, n2]
           failback: never
+          replicated: false
           connections: {drain: 0s}
           gateway: 192.0.2.1
           routes: [{to: 198.51.100.0/24, via: 192.0.2.1}]

@@ -135,6 +135,7 @@ class LastStepIT {
         - name: db
           ips: [%s]
           address: owner
+          replicated: false
           onClaim: [sh, -c, "echo claim >>/root/commands"]
           onRelease: [sh, -c, "echo release $STARLING_REASON >>/root/commands"]
       """

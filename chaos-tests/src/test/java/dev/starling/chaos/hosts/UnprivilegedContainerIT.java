@@ -37,6 +37,7 @@ class UnprivilegedContainerIT {
           gateway: 192.0.2.1
           routes: [{to: 198.51.100.0/24, via: 192.0.2.1}]
           checks: [{exec: [/bin/true]}]
+          replicated: false
           onClaim: [touch, /run/starling/control/primary]
           onRelease: [rm, -f, /run/starling/control/primary]
         - {name: shared, ips: [192.0.2.102], balance: true}

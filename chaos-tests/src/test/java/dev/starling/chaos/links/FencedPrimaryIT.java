@@ -91,7 +91,7 @@ class FencedPrimaryIT extends ServedCase {
   private static SpeakerSettings databases(SpeakerSettings all) {
     String note = "echo $STARLING_NODE $STARLING_EVENT >>" + folder.resolve("ran");
     String service =
-        "prefer: [%s], failback: 0s, onClaim: [/bin/sh, -c, '%s'], onRelease: [/bin/sh, -c, 'sleep 0.3; %2$s']"
+        "replicated: false, prefer: [%s], failback: 0s, onClaim: [/bin/sh, -c, '%s'], onRelease: [/bin/sh, -c, 'sleep 0.3; %2$s']"
             .formatted(Plan.of(2).firstOwner(), note);
     SpeakerSettings settings =
         all.withoutServices()

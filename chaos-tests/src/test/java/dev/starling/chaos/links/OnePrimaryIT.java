@@ -98,7 +98,7 @@ class OnePrimaryIT extends ServedCase {
         .withService(
             "web",
             ips,
-            "together: true, failback: %s, onClaim: %s, onRelease: %s, "
+            "together: true, replicated: false, failback: %s, onClaim: %s, onRelease: %s, "
                     .formatted(failback, note, note)
                 + "checks: [{exec: %s, timeout: 10s}]".formatted(check));
   }

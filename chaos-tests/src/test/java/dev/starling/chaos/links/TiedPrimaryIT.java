@@ -156,7 +156,7 @@ class TiedPrimaryIT extends ServedCase {
         .withService(
             "web",
             Plan.of(2).serviceIps(),
-            "interfaces: [" + cards + "], failback: 0s, " + commands)
+            "interfaces: [" + cards + "], replicated: false, failback: 0s, " + commands)
         .withService("back", List.of("10.78.0.128"), "interfaces: [eth1]");
   }
 }

@@ -34,7 +34,8 @@ class PrimaryUpgradeIT extends ChaosCase {
     // With failback, the lab's usual owner gets the IPs again under both builds.
     String service =
         "together: true, prefer: %s, failback: 0s, onClaim: %2$s, onRelease: %2$s"
-            .formatted(List.of(Plan.of(3).firstOwner(), Plan.of(3).nextOwner()), command);
+                .formatted(List.of(Plan.of(3).firstOwner(), Plan.of(3).nextOwner()), command)
+            + ", checks: [{exec: [/bin/true], when: standby}]";
     return LabSetup.of(3, Needs.lab())
         .withObserver()
         .with(all -> all.withoutServices().withService("db", Plan.of(3).serviceIps(), service))

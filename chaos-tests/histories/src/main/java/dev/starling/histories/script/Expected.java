@@ -8,8 +8,10 @@ package dev.starling.histories.script;
 public record Expected(Place place, String finding, String cause) {
   /** Where the script fails. */
   public enum Place {
-    /** It must fail there, because the simulation is deterministic. */
+    /** The simulation of a plain IP. It must fail there, because that is deterministic. */
     SIMULATION,
+    /** The same for the simulation of a service with a primary. */
+    PRIMARY,
     /** It may also pass there, because the timing varies. */
     LAB
   }

@@ -1,5 +1,6 @@
 package dev.starling.histories.script;
 
+import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -30,13 +31,23 @@ public record Simulation(Set<Feature> features, OptionalLong timing) {
     PROVIDER,
     /** The top of the file has the section {@code connections}. */
     CONNECTIONS,
-    /** With {@link #ONE_SERVICE}: the service promotes, as the database does. */
+    /** With {@link #ONE_SERVICE}: the service promotes, as the database does. That only says how a
+     * history was found, since a stored script runs both ways. */
     PROMOTES
   }
 
   /** Copies the set. */
   public Simulation {
     features = Set.copyOf(features);
+  }
+
+  /** Returns these settings with the feature on if it is off, and off if it is on. */
+  public Simulation toggled(Feature feature) {
+    Set<Feature> next = new HashSet<>(features);
+    if (!next.remove(feature)) {
+      next.add(feature);
+    }
+    return new Simulation(next, timing);
   }
 
   /** Whether the feature is on. */

@@ -86,7 +86,7 @@ public final class HostSettings {
 
   private static String db(Setup setup, String command) {
     return ("address: owner, policy: %s, checks: [{tcp: %s, onFailure: %s}%s],"
-            + " onClaim: %s, onRelease: %s")
+            + " replicated: false, onClaim: %s, onRelease: %s")
         .formatted(
             setup.has(Option.DB_UNIQUE) ? "unique" : "available",
             Service.DB.port(),

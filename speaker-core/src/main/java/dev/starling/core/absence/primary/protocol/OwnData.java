@@ -53,10 +53,12 @@ record OwnData(Facts facts, Memory memory, Lag lag) {
     if (isExcused() || copies || otherCandidates().isEmpty() || isOriginal()) {
       return true;
     }
-    // A host that forgets its terms at each boot would take every boot for the first start.
     String preferred = facts.service().preferred();
-    return facts.disk().durable()
-        && (preferred.isEmpty() ? !hasCheck() : preferred.equals(facts.self().name()));
+    if (!hasCheck()) {
+      return preferred.isEmpty() || preferred.equals(facts.self().name());
+    }
+    // A host that forgets its terms would take each boot for the first start, and overrule its check.
+    return facts.disk().durable() && preferred.equals(facts.self().name());
   }
 
   /** Whether all other candidates of a new service copy, so that their source is this host. */

@@ -292,9 +292,8 @@ public final class PrimaryMachine {
     }
     countUnbackedTime();
     boolean healthy = facts.application().healthy();
-    if (role == Role.PRIMARY && (healthy || commands.isDue())) {
-      // The application has recovered from its restart, or has had its time to.
-      resumes = Resumption.NO;
+    if (role == Role.PRIMARY) {
+      endResumption(healthy);
     }
     // A move lets a running onClaim end, because only its result tells who has the newest data.
     boolean yields = facts.election() == Election.YIELD && commands.isIdle();
@@ -305,9 +304,22 @@ public final class PrimaryMachine {
           healthy || resumes == Resumption.ALWAYS ? Resumption.ALWAYS : Resumption.IF_HEALTHY;
       demote(facts.election() == Election.YIELD_SOON ? Resumption.NO : later);
     } else if (role == Role.PRIMARY && healthy) {
-      commands = commands.withoutFailures().waiting(Commands.RESTART_NANOS);
+      commands = commands.withoutFailures();
+      commands = resumes == Resumption.NO ? commands.waiting(Commands.RESTART_NANOS) : commands;
     } else if (role != Role.INHERITED && commands.isDue() && mayRepeat()) {
       run(Command.PROMOTE);
+    }
+  }
+
+  /**
+   * A primary that has restarted its application goes first until that has had time to pass its
+   * checks. It does so for as long again afterwards, until all members rank it as a healthy owner.
+   */
+  private void endResumption(boolean healthy) {
+    boolean recovers = healthy && resumes == Resumption.ALWAYS;
+    if (recovers || (resumes != Resumption.NO && commands.isDue())) {
+      resumes = recovers ? Resumption.IF_HEALTHY : Resumption.NO;
+      commands = commands.waiting(Commands.RESTART_NANOS);
     }
   }
 
