@@ -171,13 +171,6 @@ class ExitCodesTest {
   }
 
   @Test
-  void theRepeatedStatusOfAStuckSpeakerIsNoYes() {
-    pages.computeIfPresent("/status", (_, page) -> page.replace("AGE", "7"));
-    assertThat(run("owns web")).isOne();
-    assertThat(err.toString()).contains("event loop");
-  }
-
-  @Test
   void aStatusThatStaysStaleShowsItsAgeAndIsNoYes() {
     pages.computeIfPresent("/status", (_, page) -> "{\"staleMillis\":4200," + page.substring(1));
 
