@@ -128,10 +128,11 @@ class SettingsSurfaceTest {
   private static boolean isAllowed(String keyMinMax) {
     String[] words = keyMinMax.split(" ", -1);
     return Settings.ALL.stream()
-        .anyMatch(setting ->
-            setting.key().equals(words[0])
-                && setting.min() <= Long.parseLong(words[1])
-                && setting.max() >= Long.parseLong(words[2]));
+        .anyMatch(
+            setting ->
+                setting.key().equals(words[0])
+                    && setting.min() <= Long.parseLong(words[1])
+                    && setting.max() >= Long.parseLong(words[2]));
   }
 
   private static List<String> read(String name, String yaml) {

@@ -202,10 +202,11 @@ public final class FileSource {
   private Optional<Outcome> startFrom(SettingsBackup kept, WatchedFile.Content refused) {
     deferred = refused;
     return kept.read()
-        .map(content -> {
-          reading = parse(content);
-          return review(kept.path(), /* changed= */ true, /* asked= */ true);
-        })
+        .map(
+            content -> {
+              reading = parse(content);
+              return review(kept.path(), /* changed= */ true, /* asked= */ true);
+            })
         .filter(Outcome.Applied.class::isInstance);
   }
 

@@ -98,8 +98,10 @@ class SecretFilesTest {
 
     assertThat(guard.problems())
         .singleElement()
-        .matches(it ->
-            it.message().contains(name + ", and the speaker cannot make it private (Read-only"));
+        .matches(
+            it ->
+                it.message()
+                    .contains(name + ", and the speaker cannot make it private (Read-only"));
 
     chmod(name, "rw-r-----");
     guard.protect();

@@ -69,11 +69,12 @@ class StoredSettingsTest {
     assertThat(source.inForce().drainsConnections()).isFalse();
     assertThat(source.problems())
         .singleElement()
-        .satisfies(it -> {
-          assertThat(it.cause()).isEqualTo("setting_left_out");
-          assertThat(it.message()).contains("connections.drain in line 5", "old primary");
-          assertThat(it.remedy()).startsWith("Remove it, or give promotes: false");
-        });
+        .satisfies(
+            it -> {
+              assertThat(it.cause()).isEqualTo("setting_left_out");
+              assertThat(it.message()).contains("connections.drain in line 5", "old primary");
+              assertThat(it.remedy()).startsWith("Remove it, or give promotes: false");
+            });
   }
 
   private FileSource sourceOf(String settings) throws IOException {
