@@ -113,7 +113,12 @@ final class MixedPrimaryEdges {
 
   private void send(PrimaryRequest.Echo echo) {
     for (MixedHost peer : hosts) {
-      if (echo.to().equals(addressOf(peer.index)) && carries(index, peer.index)) {
+      boolean arrives =
+          echo.way() instanceof PrimaryRequest.OnLink
+              ? cluster.faults.carriesIp(index, peer.index)
+                  && cluster.network.carriesIpOnLink(index, peer.index)
+              : carries(index, peer.index);
+      if (echo.to().equals(addressOf(peer.index)) && arrives) {
         peer.edges.arrives(addressOf(index), false, echo);
         if (carries(peer.index, index)) {
           arrives(echo.to(), true, echo);

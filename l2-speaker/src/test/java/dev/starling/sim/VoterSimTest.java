@@ -148,7 +148,6 @@ class VoterSimTest {
             });
   }
 
-  /** Release 0.4 skips the voter's field, so it relies on the voter declaring no link. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void itWinsNoIpWhileSpeakersStartAndDie(boolean besideAnOlderHost) {

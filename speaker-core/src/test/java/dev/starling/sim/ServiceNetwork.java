@@ -157,11 +157,13 @@ final class ServiceNetwork {
 
   /** Whether both hosts have the link, the address and the route for an IP packet. */
   boolean carriesIp(int from, int to) {
-    return separate
-        || (passes(from, to)
-            && IntStream.of(from, to)
-                .allMatch(it -> cluster.nodes.get(it).linkUp && !addressless[it])
-            && !unrouted.get(from));
+    return separate || (carriesIpOnLink(from, to) && !unrouted.get(from));
+  }
+
+  /** The same for a packet that needs no route. */
+  boolean carriesIpOnLink(int from, int to) {
+    return passes(from, to)
+        && IntStream.of(from, to).allMatch(it -> cluster.nodes.get(it).linkUp && !addressless[it]);
   }
 
   boolean reachesRouter(int index) {

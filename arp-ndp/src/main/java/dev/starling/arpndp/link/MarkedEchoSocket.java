@@ -1,5 +1,9 @@
 package dev.starling.arpndp.link;
 
+import dev.starling.arpndp.wire.MacAddress;
+import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
+import java.net.NetworkInterface;
 import dev.starling.arpndp.wire.MarkedEcho;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -23,6 +27,8 @@ public final class MarkedEchoSocket implements AutoCloseable {
   public static final int READS_MAX = 512;
 
   private static final int IPPROTO_RAW = 255;
+  private static final short AF_PACKET = 17;
+  private static final int SOCK_DGRAM = 2;
   private static final int PACKET_BYTES_MAX = 128;
 
   /** Requests to dead hosts wait for ARP in this buffer, and must leave room for the others. */
@@ -42,6 +48,9 @@ public final class MarkedEchoSocket implements AutoCloseable {
 
   /** Sends packets whose IP header this class writes. It receives nothing. */
   private @Nullable RawSocket withHeader;
+
+  /** Sends frames past the routing table. It receives nothing. */
+  private @Nullable RawSocket unrouted;
 
   /**
    * Opens a socket in the network namespace of this thread.
@@ -118,6 +127,24 @@ public final class MarkedEchoSocket implements AutoCloseable {
     withHeader.send(request.ipv6Packet(from, to), EchoSocket.socketAddress(hop));
   }
 
+  /** Sends a request to a MAC address on the link that has the address {@code from}. It needs no route. */
+  public void sendOnLink(InetAddress from, InetAddress to, MacAddress mac, long message, long stamp)
+      throws IOException {
+    NetworkInterface link = NetworkInterface.getByInetAddress(from);
+    if (link == null) {
+      throw new IOException("no link has the address " + from.getHostAddress());
+    }
+    if (unrouted == null) {
+      unrouted = new RawSocket(AF_PACKET, SOCK_DGRAM, 0);
+    }
+    // A sockaddr_ll. Its protocol and its MAC address are in network order.
+    ByteBuffer target = RawSocket.struct(20).putShort(AF_PACKET).putInt(4, link.getIndex());
+    target.put(11, (byte) MacAddress.LENGTH).order(ByteOrder.BIG_ENDIAN);
+    target.putShort(2, (short) (ipv6 ? 0x86dd : 0x0800)).putLong(12, mac.value() << 16);
+    MarkedEcho request = request(message, stamp);
+    unrouted.send(ipv6 ? request.ipv6Packet(from, to) : request.ipv4Packet(from, to), target.array());
+  }
+
   private MarkedEcho request(long message, long stamp) {
     return new MarkedEcho(/* reply= */ false, sender, message, stamp);
   }
@@ -157,6 +184,9 @@ public final class MarkedEchoSocket implements AutoCloseable {
     icmp.close();
     if (withHeader != null) {
       withHeader.close();
+    }
+    if (unrouted != null) {
+      unrouted.close();
     }
   }
 }

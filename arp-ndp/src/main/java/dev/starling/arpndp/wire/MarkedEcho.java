@@ -23,6 +23,8 @@ public record MarkedEcho(boolean reply, long sender, long message, long stamp) {
   private static final int BYTES = STAMP + Long.BYTES;
   private static final int CHECKSUM = 2;
   private static final int IPV4_HEADER_BYTES = 20;
+  private static final int IPV4_CHECKSUM = 10;
+  private static final int IPV4_SOURCE = 12;
   private static final byte ICMP = 1;
   private static final byte HOP_LIMIT = 64;
 
@@ -44,6 +46,13 @@ public record MarkedEcho(boolean reply, long sender, long message, long stamp) {
     ByteBuffer out = ByteBuffer.allocate(IPV4_HEADER_BYTES + BYTES);
     out.putInt(0x45 << 24 | out.capacity()).putInt(0).put(HOP_LIMIT).put(ICMP).putShort((short) 0);
     return out.putInt(0).put(to.getAddress()).put(encode(/* ipv6= */ false)).array();
+  }
+
+  /** Returns a whole IPv4 packet for a packet socket, in which Linux fills in nothing. */
+  public byte[] ipv4Packet(InetAddress from, InetAddress to) {
+    ByteBuffer out = ByteBuffer.wrap(ipv4Packet(to)).put(IPV4_SOURCE, from.getAddress());
+    short checksum = (short) ~EchoPacket.sum(out, 0, IPV4_HEADER_BYTES);
+    return out.putShort(IPV4_CHECKSUM, checksum).array();
   }
 
   /** Returns a whole IPv6 packet, in which Linux fills in nothing. */

@@ -2,6 +2,7 @@ package dev.starling.arpndp.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.arpndp.netns.NetworkNamespace;
 import dev.starling.arpndp.netns.Requirements;
 import java.io.IOException;
@@ -91,6 +92,24 @@ class MarkedEchoSocketIT {
       first.send(ip(prefix + 2), 5, 5);
 
       assertThat(await(first)).containsExactly(new Heard(ip(prefix + 2), true, 5, 5));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192.0.2., -4", "2001:db8::, -6"})
+  void aHostWithoutARouteReachesItsNeighbourOnTheLink(String prefix, String family)
+      throws IOException {
+    two.ip("link", "set", "eth0", "address", "02:00:00:00:00:02");
+    one.ip(family, "route", "flush", "dev", "eth0");
+    try (MarkedEchoSocket first = open(one, prefix, 1);
+        MarkedEchoSocket second = open(two, prefix, 2)) {
+      one.call(
+          () -> {
+            first.sendOnLink(ip(prefix + 1), ip(prefix + 2), new MacAddress(0x0200_0000_0002L), 7, 8);
+            return first;
+          });
+
+      assertThat(await(second)).containsExactly(new Heard(ip(prefix + 1), false, 7, 8));
     }
   }
 

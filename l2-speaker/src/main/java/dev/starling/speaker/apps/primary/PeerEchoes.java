@@ -1,5 +1,8 @@
 package dev.starling.speaker.apps.primary;
 
+import java.net.InetAddress;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
 import dev.starling.arpndp.link.MarkedEchoSocket;
 import dev.starling.arpndp.wire.MarkedEcho;
 import dev.starling.core.absence.primary.edge.PrimaryReport.EchoHeard;
@@ -90,12 +93,14 @@ final class PeerEchoes implements AutoCloseable {
         }
         return;
       }
-      ServiceIp via = echo.via();
+      InetAddress to = echo.to().address();
       try {
-        if (via == null) {
-          open.send(echo.to().address(), echo.message(), echo.stamp());
-        } else {
-          open.sendVia(via.address(), echo.to().address(), echo.message(), echo.stamp());
+        switch (echo.way()) {
+          case null -> open.send(to, echo.message(), echo.stamp());
+          case Via(ServiceIp router) ->
+              open.sendVia(router.address(), to, echo.message(), echo.stamp());
+          case OnLink(ServiceIp from, var mac) ->
+              open.sendOnLink(from.address(), to, mac, echo.message(), echo.stamp());
         }
       } catch (IOException e) {
         // A link that is down has no route, and finding that out is what the echoes are for.

@@ -161,6 +161,9 @@ public final class Primaries implements ElectionPart, FieldSource {
       return;
     }
     peers.plan(plan, nowNanos);
+    if (replicas.all().isEmpty()) {
+      peers.retain(Set.of());
+    }
     observer.plan(plan.plan());
     replicas.plan(plan);
     declarations.await(!replicas.all().isEmpty());

@@ -1,5 +1,6 @@
 package dev.starling.core.absence.primary.edge;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +52,16 @@ public sealed interface PrimaryRequest {
    * An ICMP echo request with two numbers. The peer's kernel returns them, and the peer's speaker
    * reads them too.
    *
-   * @param via the neighbour that is to forward the packet, or null for the kernel's route
+   * @param way null for the kernel's route
    */
-  record Echo(ServiceIp to, @Nullable ServiceIp via, long message, long stamp) {}
+  record Echo(ServiceIp to, @Nullable Way way, long message, long stamp) {}
+
+  /** Another way for an {@link Echo} than the kernel's route to its target. */
+  sealed interface Way {}
+
+  /** Through this neighbour, which is to forward the packet. */
+  record Via(ServiceIp router) implements Way {}
+
+  /** Straight to a MAC address, from the link that has the address {@code from}. */
+  record OnLink(ServiceIp from, MacAddress mac) implements Way {}
 }

@@ -113,6 +113,17 @@ final class OwnLinks {
     return serviceIps.contains(ip) || links.values().stream().anyMatch(it -> it.ips().contains(ip));
   }
 
+  /** Returns this host's address on the segment of a neighbour, or null if a router lies between. */
+  @Nullable ServiceIp sourceFor(ServiceIp neighbour) {
+    OwnLink link = linkTo(neighbour);
+    return link == null
+        ? null
+        : link.ips().stream()
+            .filter(ip -> ip.isIpv6() == neighbour.isIpv6() && !serviceIps.contains(ip))
+            .findFirst()
+            .orElse(null);
+  }
+
   /** Returns the link on whose segment the address is, or null if a router lies between. */
   @Nullable OwnLink linkTo(ServiceIp ip) {
     return links.values().stream().filter(it -> it.isNeighbour(ip)).findFirst().orElse(null);

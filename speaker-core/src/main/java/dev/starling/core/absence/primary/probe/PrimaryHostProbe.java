@@ -1,5 +1,7 @@
 package dev.starling.core.absence.primary.probe;
 
+import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
@@ -126,9 +128,24 @@ public final class PrimaryHostProbe {
         out.send(new Effect.ProbeLink(link.name, target, null));
         for (ServiceIp witness : link.witnesses()) {
           if (witness.isIpv6() == target.isIpv6()) {
-            messages.forEach(message -> echoes.add(new Echo(target, witness, message, nowNanos)));
+            messages.forEach(message -> echoes.add(new Echo(target, new Via(witness), message, nowNanos)));
           }
         }
+      }
+    }
+  }
+
+  /**
+   * Sends notices past the routing table. Suppose that the primary n1 has lost the route of its
+   * link, and has demoted itself. Its kernel still answers ARP, so n2 waits for a notice, which no
+   * ordinary echo could carry.
+   */
+  void notifyOnLink(List<Long> notices, long nowNanos, List<Echo> echoes) {
+    for (ServiceIp target : hearsUs(nowNanos) ? Set.<ServiceIp>of() : targets()) {
+      ServiceIp from = links.sourceFor(target);
+      for (MacAddress mac : from == null ? Set.<MacAddress>of() : macs) {
+        var way = new OnLink(Objects.requireNonNull(from), mac);
+        notices.forEach(notice -> echoes.add(new Echo(target, way, notice, nowNanos)));
       }
     }
   }

@@ -187,11 +187,13 @@ public final class PrimaryHostProbes {
           (peer, host) -> {
             if (!group.leased || !group.present.contains(peer)) {
               host.probe(messages, nowNanos, echoes, out);
+              host.notifyOnLink(messages.subList(1, messages.size()), nowNanos, echoes);
             }
           });
     }
   }
 
+  /** Returns the signature, and after it the notices of this round. */
   private List<Long> nextMessages() {
     List<Long> messages = new ArrayList<>(List.of(signature));
     int count = Math.min(notices.size(), noticeRounds < BULK_ROUNDS ? BULK_NOTICES : 1);

@@ -47,6 +47,10 @@ public record Lag(long failingNanos, Verdict verdict) {
     if (copies) {
       return NONE;
     }
+    if (!checks && facts.election() == Facts.Election.UNSETTLED) {
+      // A speaker that restarts on a slow host has yet to meet its peers, and to run its checks.
+      return this;
+    }
     long limitNanos =
         Math.max(Math.max(LIMIT_MIN_NANOS, facts.time().delayNanos()), application.lagNanos());
     long nanos = Math.min(failingNanos + facts.time().elapsedNanos(), limitNanos);

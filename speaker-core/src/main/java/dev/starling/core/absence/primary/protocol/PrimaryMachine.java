@@ -211,12 +211,11 @@ public final class PrimaryMachine {
     } else if (facts.time().pausedNanos() > facts.time().toleranceNanos()
         || redundancy.hasLapsed(facts)) {
       watch = Watch.LOST;
-    } else if (heard
-        && !role.mayWrite()
+    } else if (!role.mayWrite()
         && !facts.network().reachesClients()
         && memory.served().isHeldBy(host)) {
-      // This host's port has died just as it handed over. The peer still hears it on another
-      // network, and waits for the notice that only a host without a watch may send.
+      // This host has lost its port or its route, and has handed over. The peer may still hear its
+      // kernel, and then waits for the notice that only a host without a watch may send.
       watch = Watch.LOST;
     } else if (facts.network().witness() == Witness.SILENT && !heard) {
       watch = watch == Watch.LOST ? watch : withoutWitness();
@@ -363,6 +362,7 @@ public final class PrimaryMachine {
     } else if (unbackedNanos == 0) {
       unbackedNanos = Math.clamp(time.pausedNanos(), 1, time.toleranceNanos() - WAKING_NANOS);
     } else if (role == Role.INHERITED
+        && facts.election() != Election.YIELD_SOON
         && time.pausedNanos() < WAKING_NANOS
         && rivals().holdsThemOff()) {
       unbackedNanos += time.elapsedNanos() / START_TOLERANCES;
@@ -394,6 +394,8 @@ public final class PrimaryMachine {
   private void runForPrimary() {
     if (!isChosen() || role == Role.PROMOTING || role == Role.PRIMARY) {
       withdrawBid();
+      // A host without a record is seldom fit, and so not chosen. The missing hosts are the cause.
+      obstacle = memory.isBlank() && facts.self().candidate() ? history().gap() : obstacle;
       return;
     }
     obstacle = objectionToBid();

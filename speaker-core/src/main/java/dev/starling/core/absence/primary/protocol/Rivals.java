@@ -207,6 +207,8 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     boolean outvoted = hasMajority() || memory.sole();
     return facts.peers().stream()
         .filter(peer -> !peer.setup().listed())
+        // Before the first term, a host that was never heard is a typing error in the settings.
+        .filter(peer -> peer.report() != null || !memory.isBlank())
         .filter(
             peer ->
                 isLastPrimary(peer)
