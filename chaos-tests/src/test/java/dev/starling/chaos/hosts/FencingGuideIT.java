@@ -151,7 +151,7 @@ class FencingGuideIT extends ChaosCase {
   private static SpeakerSettings database(SpeakerSettings all) {
     String service =
         """
-        prefer: [%s], failback: 0s, onRelease: [/bin/true], \
+        prefer: [%s], failback: 0s, replicated: false, onRelease: [/bin/true], \
         onClaim: [/bin/sh, -c, 'touch %s/$STARLING_NODE-promoted']\
         """
             .formatted(Plan.of(2).firstOwner(), folder);
