@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the promise that a fit primary stays through overlapping faults, from one rest to the
+ * Judges the promise that a fit owner stays through overlapping faults, from one rest to the
  * next. Without a quorum or a witness it may pause, but each replacement needs an excuse.
  */
 final class MixedMoves {
@@ -74,7 +74,8 @@ final class MixedMoves {
       excuses.count("move", excuse);
     } else if (old != null) {
       throw new AssertionError(
-          "needless move: %s has replaced the fit primary %s".formatted(host, old));
+          "needless move: %s has replaced the fit %s %s"
+              .formatted(host, settings.promotes() ? "primary" : "owner", old));
     }
   }
 

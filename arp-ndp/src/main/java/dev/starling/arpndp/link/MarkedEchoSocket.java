@@ -27,7 +27,8 @@ public final class MarkedEchoSocket implements AutoCloseable {
   public static final int READS_MAX = 512;
 
   private static final int IPPROTO_RAW = 255;
-  private static final short AF_PACKET = 17;
+  private static final int ETH_P_IP = 0x0800;
+  private static final int ETH_P_IPV6 = 0x86dd;
   private static final int SOCK_DGRAM = 2;
   private static final int PACKET_BYTES_MAX = 128;
 
@@ -127,22 +128,21 @@ public final class MarkedEchoSocket implements AutoCloseable {
     withHeader.send(request.ipv6Packet(from, to), EchoSocket.socketAddress(hop));
   }
 
-  /** Sends a request to a MAC address on the link that has the address {@code from}. It needs no route. */
-  public void sendOnLink(InetAddress from, InetAddress to, MacAddress mac, long message, long stamp)
+  /** Sends a request to a MAC address on a link. It needs no route. */
+  public void sendOnLink(
+      String link, MacAddress mac, InetAddress from, InetAddress to, long message, long stamp)
       throws IOException {
-    NetworkInterface link = NetworkInterface.getByInetAddress(from);
-    if (link == null) {
-      throw new IOException("no link has the address " + from.getHostAddress());
+    NetworkInterface card = NetworkInterface.getByName(link);
+    if (card == null) {
+      throw new IOException("there is no link " + link);
     }
     if (unrouted == null) {
-      unrouted = new RawSocket(AF_PACKET, SOCK_DGRAM, 0);
+      unrouted = new RawSocket(RawSocket.AF_PACKET, SOCK_DGRAM, 0);
     }
-    // A sockaddr_ll. Its protocol and its MAC address are in network order.
-    ByteBuffer target = RawSocket.struct(20).putShort(AF_PACKET).putInt(4, link.getIndex());
-    target.put(11, (byte) MacAddress.LENGTH).order(ByteOrder.BIG_ENDIAN);
-    target.putShort(2, (short) (ipv6 ? 0x86dd : 0x0800)).putLong(12, mac.value() << 16);
     MarkedEcho request = request(message, stamp);
-    unrouted.send(ipv6 ? request.ipv6Packet(from, to) : request.ipv4Packet(from, to), target.array());
+    unrouted.send(
+        ipv6 ? request.ipv6Packet(from, to) : request.ipv4Packet(from, to),
+        RawSocket.linkAddress(ipv6 ? ETH_P_IPV6 : ETH_P_IP, card.getIndex(), mac.value()));
   }
 
   private MarkedEcho request(long message, long stamp) {

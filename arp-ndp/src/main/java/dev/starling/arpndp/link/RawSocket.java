@@ -1,5 +1,6 @@
 package dev.starling.arpndp.link;
 
+import dev.starling.arpndp.wire.MacAddress;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
@@ -12,6 +13,8 @@ import java.nio.ByteOrder;
 /** A raw IP, packet or TCP socket that never blocks. For one thread. */
 public final class RawSocket implements AutoCloseable {
   public static final int SOL_SOCKET = 1;
+  public static final short AF_PACKET = 17;
+
   private static final int NONBLOCK_CLOEXEC = 0x800 | 0x80000;
   private static final int SO_SNDBUF = 7;
   private static final int SO_RCVBUF = 8;
@@ -33,6 +36,16 @@ public final class RawSocket implements AutoCloseable {
 
   public static ByteBuffer struct(int bytes) {
     return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+  }
+
+  /** Returns the address of a packet socket, a {@code sockaddr_ll}. */
+  public static byte[] linkAddress(int protocol, int link, long mac) {
+    byte[] address = new byte[20];
+    ByteBuffer out = ByteBuffer.wrap(address).order(ByteOrder.nativeOrder());
+    out.putShort(AF_PACKET).order(ByteOrder.BIG_ENDIAN);
+    out.putChar((char) protocol).put(11, (byte) MacAddress.LENGTH).putLong(12, mac << 16);
+    out.order(ByteOrder.nativeOrder()).putInt(link);
+    return address;
   }
 
   /** Encodes classic BPF: each line has the opcode, the two jumps and the operand. */

@@ -105,7 +105,7 @@ class MarkedEchoSocketIT {
         MarkedEchoSocket second = open(two, prefix, 2)) {
       one.call(
           () -> {
-            first.sendOnLink(ip(prefix + 1), ip(prefix + 2), new MacAddress(0x0200_0000_0002L), 7, 8);
+            first.sendOnLink("eth0", new MacAddress(0x0200_0000_0002L), ip(prefix + 1), ip(prefix + 2), 7, 8);
             return first;
           });
 

@@ -15,7 +15,6 @@ import java.util.Map;
  * links. It sees every packet of the host, so keep it open only for a test. It needs NET_RAW.
  */
 public final class PathSocket implements AutoCloseable {
-  private static final short AF_PACKET = 17;
   private static final int SOCK_DGRAM = 2;
   private static final int ETH_P_ALL = 3;
   private static final int ETH_P_IP = 0x0800;
@@ -36,11 +35,11 @@ public final class PathSocket implements AutoCloseable {
   public PathSocket(long token, int number) throws IOException {
     this.number = number;
     // Without a protocol the socket receives nothing until it is bound.
-    socket = new RawSocket(AF_PACKET, SOCK_DGRAM, 0);
+    socket = new RawSocket(RawSocket.AF_PACKET, SOCK_DGRAM, 0);
     try {
       socket.growReceiveBuffer(BUFFER_BYTES);
       socket.filter(filter((int) (token >> 32)));
-      socket.bind(address(ETH_P_ALL, 0, 0));
+      socket.bind(RawSocket.linkAddress(ETH_P_ALL, 0, 0));
     } catch (IOException e) {
       socket.close();
       throw e;
@@ -57,15 +56,6 @@ public final class PathSocket implements AutoCloseable {
           {0x06, 0, 0, seen.length}, // accept
           {0x06, 0, 0, 0} // drop
         });
-  }
-
-  private static byte[] address(int protocol, int link, long mac) {
-    byte[] address = new byte[20];
-    ByteBuffer out = ByteBuffer.wrap(address).order(ByteOrder.nativeOrder());
-    out.putShort(AF_PACKET).order(ByteOrder.BIG_ENDIAN);
-    out.putChar((char) protocol).put(11, (byte) MacAddress.LENGTH).putLong(12, mac << 16);
-    out.order(ByteOrder.nativeOrder()).putInt(link);
-    return address;
   }
 
   /** Sends a probe into this host's rules, or sends it again. */
@@ -85,7 +75,7 @@ public final class PathSocket implements AutoCloseable {
     byte[] packet = probe.encode(number, ttl);
     copies.putIfAbsent(segment(packet), 0);
     int protocol = probe.destination().isIpv6() ? Ethernet.IPV6 : ETH_P_IP;
-    socket.send(packet, address(protocol, link, mac));
+    socket.send(packet, RawSocket.linkAddress(protocol, link, mac));
   }
 
   /** Takes in the packets that wait. */

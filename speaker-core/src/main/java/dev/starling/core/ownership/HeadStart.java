@@ -160,7 +160,7 @@ public final class HeadStart {
    * <p>Suppose that n2's firewall drops all datagrams for a while. n2 finds n1 silent, and evicts
    * it, although the fault is its own. The same holds if the creator of the view was deaf, or if no
    * quorum saw the node fail. The script {@code late-view-of-a-deaf-standby} shows a standby that
-   * would otherwise replace a fit primary.
+   * would otherwise replace a fit owner.
    */
   private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
     for (SpeakerRecord peer : nodes.speakers()) {

@@ -99,8 +99,8 @@ final class PeerEchoes implements AutoCloseable {
           case null -> open.send(to, echo.message(), echo.stamp());
           case Via(ServiceIp router) ->
               open.sendVia(router.address(), to, echo.message(), echo.stamp());
-          case OnLink(ServiceIp from, var mac) ->
-              open.sendOnLink(from.address(), to, mac, echo.message(), echo.stamp());
+          case OnLink(String link, var mac, ServiceIp from) ->
+              open.sendOnLink(link, mac, from.address(), to, echo.message(), echo.stamp());
         }
       } catch (IOException e) {
         // A link that is down has no route, and finding that out is what the echoes are for.

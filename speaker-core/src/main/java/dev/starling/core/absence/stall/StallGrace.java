@@ -381,7 +381,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   /**
    * Tells the detector that a host answers on no link. It waits for this before it reports the
    * peer, because a firewall may drop its pings. Without that wait, a standby replaces a slow but
-   * fit primary in the script {@code lone-slow-owner-wakes-late}.
+   * fit owner in the script {@code lone-slow-owner-wakes-late}.
    */
   private void reportSilentLinks(SilentPeer peer, long nowNanos, StepEffects out) {
     boolean before = peer.linksSilent;

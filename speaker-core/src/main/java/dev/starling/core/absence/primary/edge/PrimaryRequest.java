@@ -62,6 +62,6 @@ public sealed interface PrimaryRequest {
   /** Through this neighbour, which is to forward the packet. */
   record Via(ServiceIp router) implements Way {}
 
-  /** Straight to a MAC address, from the link that has the address {@code from}. */
-  record OnLink(ServiceIp from, MacAddress mac) implements Way {}
+  /** Straight to a MAC address on a link, from this host's address there. */
+  record OnLink(String link, MacAddress mac, ServiceIp from) implements Way {}
 }

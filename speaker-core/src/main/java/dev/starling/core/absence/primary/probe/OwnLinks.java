@@ -1,5 +1,7 @@
 package dev.starling.core.absence.primary.probe;
 
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
@@ -113,15 +115,17 @@ final class OwnLinks {
     return serviceIps.contains(ip) || links.values().stream().anyMatch(it -> it.ips().contains(ip));
   }
 
-  /** Returns this host's address on the segment of a neighbour, or null if a router lies between. */
-  @Nullable ServiceIp sourceFor(ServiceIp neighbour) {
+  /** Returns the ways to a neighbour that need no route; none if a router lies between. */
+  List<OnLink> waysTo(ServiceIp neighbour, Set<MacAddress> macs) {
     OwnLink link = linkTo(neighbour);
-    return link == null
-        ? null
-        : link.ips().stream()
-            .filter(ip -> ip.isIpv6() == neighbour.isIpv6() && !serviceIps.contains(ip))
-            .findFirst()
-            .orElse(null);
+    if (link == null) {
+      return List.of();
+    }
+    return link.ips().stream()
+        .filter(ip -> ip.isIpv6() == neighbour.isIpv6() && !serviceIps.contains(ip))
+        .limit(1)
+        .flatMap(from -> macs.stream().map(mac -> new OnLink(link.name, mac, from)))
+        .toList();
   }
 
   /** Returns the link on whose segment the address is, or null if a router lies between. */

@@ -142,9 +142,7 @@ public final class PrimaryHostProbe {
    */
   void notifyOnLink(List<Long> notices, long nowNanos, List<Echo> echoes) {
     for (ServiceIp target : hearsUs(nowNanos) ? Set.<ServiceIp>of() : targets()) {
-      ServiceIp from = links.sourceFor(target);
-      for (MacAddress mac : from == null ? Set.<MacAddress>of() : macs) {
-        var way = new OnLink(Objects.requireNonNull(from), mac);
+      for (OnLink way : links.waysTo(target, macs)) {
         notices.forEach(notice -> echoes.add(new Echo(target, way, notice, nowNanos)));
       }
     }

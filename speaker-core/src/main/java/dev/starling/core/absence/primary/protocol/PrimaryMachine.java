@@ -502,7 +502,9 @@ public final class PrimaryMachine {
     // While a new service waits for its hosts, a database that already runs here stays as it is.
     boolean waitsForHosts =
         memory.isBlank() && facts.self().candidate() && history().gap().exists();
-    return awaited || (!waitsForHosts && (facts.election() == Election.YIELD || commands.isDue()));
+    boolean outdated = facts.election() != Election.UNSETTLED && data().isOutdated();
+    boolean due = facts.election() == Election.YIELD || outdated || commands.isDue();
+    return awaited || (due && !waitsForHosts);
   }
 
   /** Whether this host should have the service before any other, whatever their ranks. */
