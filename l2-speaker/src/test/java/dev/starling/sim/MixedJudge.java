@@ -168,7 +168,9 @@ final class MixedJudge {
     }
     if (fault.host != primary && (settings.failsBack() || primary.sick)) {
       invariants.release("a better host is back");
-    } else if (settings.promotes() && settings.failsBack() && !hosts.stream().allMatch(copies::isFit)) {
+    } else if (settings.promotes()
+        && settings.failsBack()
+        && !hosts.stream().allMatch(copies::isFit)) {
       invariants.release("a better host can catch up");
     } else if (fault.isolates() && hosts.size() == 2) {
       // When a partition of equal sides heals, either may keep the IPs.

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the promise that a fit owner stays through overlapping faults, from one rest to the
- * next. Without a quorum or a witness it may pause, but each replacement needs an excuse.
+ * Judges the promise that a fit owner stays through overlapping faults, from one rest to the next.
+ * Without a quorum or a witness it may pause, but each replacement needs an excuse.
  */
 final class MixedMoves {
   /** The time that the speakers may need to act on a fault after its end, as in the lab. */

@@ -1,46 +1,16 @@
 package dev.starling.sim;
 
 import dev.starling.core.Effect;
-import dev.starling.core.Event;
-import dev.starling.core.Note;
-import dev.starling.core.Owners;
-import dev.starling.core.absence.primary.edge.PrimaryReport;
-import dev.starling.core.connections.balance.buckets.BalanceStatus;
-import dev.starling.core.connections.balance.buckets.BalancedIps;
-import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.CheckVerdict;
-import dev.starling.core.health.CommandScheduler;
-import dev.starling.core.health.ElectionState;
-import dev.starling.core.health.ExpectedRole;
-import dev.starling.core.health.OwnerCheck;
-import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
-import dev.starling.core.health.Thresholds;
-import dev.starling.core.health.serviceprobe.Observation;
-import dev.starling.core.ownership.placement.ServiceHealth;
-import dev.starling.core.step.bgpplan.Peering;
-import dev.starling.election.ServiceIp;
 import dev.starling.frr.state.FrrState;
 import dev.starling.settings.config.ServiceSettings;
-import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.config.health.Hooks;
-import dev.starling.settings.config.provider.ProviderSettings;
-import dev.starling.settings.plan.FilePlan;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.apps.health.CheckState;
-import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.report.overview.Verdicts;
 import dev.starling.status.node.ApplicationStatus;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SplittableRandom;
 
 /**
  * What the speaker of a {@link MixedHost} reports. Of the checks it has only those that follow the
@@ -56,7 +26,10 @@ record MixedReport(Cluster cluster, MixedHost host, boolean tested) {
         host.file(),
         node.speaker.diagnosis().problems(),
         bgp(),
-        host.file().services().stream().filter(it -> !it.checks().isEmpty()).map(this::check).toList());
+        host.file().services().stream()
+            .filter(it -> !it.checks().isEmpty())
+            .map(this::check)
+            .toList());
   }
 
   private ApplicationStatus.Check check(ServiceSettings service) {
@@ -85,5 +58,4 @@ record MixedReport(Cluster cluster, MixedHost host, boolean tested) {
         request.routing(),
         new FrrState(List.of(), sessions, Map.of(), List.of(), true, 0));
   }
-
 }

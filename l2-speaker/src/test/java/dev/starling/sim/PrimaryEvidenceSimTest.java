@@ -3,10 +3,10 @@ package dev.starling.sim;
 import static dev.starling.sim.PrimaryRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.settings.plan.FilePlan;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.election.ServiceIp;
+import dev.starling.settings.plan.FilePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -208,7 +208,8 @@ class PrimaryEvidenceSimTest {
         run -> {
           run.play("power FIRST for 12s\nwait 8s");
           MixedHost second = run.writable().getFirst();
-          MixedHost third = run.others().stream().filter(it -> it != second).findAny().orElseThrow();
+          MixedHost third =
+              run.others().stream().filter(it -> it != second).findAny().orElseThrow();
           run.play("power " + second + " for 40s\npower " + third + " for 4s");
           third.edges.wipe();
           run.passFaults(35);

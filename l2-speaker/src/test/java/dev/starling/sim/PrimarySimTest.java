@@ -1,22 +1,15 @@
 package dev.starling.sim;
 
+import static dev.starling.sim.PrimaryRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static dev.starling.sim.PrimaryRun.run;
 import dev.starling.core.Event;
 import dev.starling.core.Silence;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.pipeline.explain.WhatIf;
-import dev.starling.core.step.problems.Problem;
-import dev.starling.histories.script.Line;
-import dev.starling.histories.script.Script;
-import dev.starling.histories.script.Service;
-import dev.starling.settings.plan.FilePlan;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,15 +1,13 @@
 package dev.starling.arpndp.link;
 
 import dev.starling.arpndp.wire.MacAddress;
-import java.nio.ByteOrder;
-import java.nio.ByteBuffer;
-import java.net.NetworkInterface;
 import dev.starling.arpndp.wire.MarkedEcho;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

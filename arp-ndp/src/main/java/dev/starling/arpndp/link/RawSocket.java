@@ -1,11 +1,11 @@
 package dev.starling.arpndp.link;
 
-import dev.starling.arpndp.wire.MacAddress;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import dev.starling.arpndp.libc.Libc;
 import dev.starling.arpndp.netlink.NetlinkSocket;
+import dev.starling.arpndp.wire.MacAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -2,9 +2,9 @@ package dev.starling.arpndp.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.arpndp.netns.NetworkNamespace;
 import dev.starling.arpndp.netns.Requirements;
+import dev.starling.arpndp.wire.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -105,7 +105,8 @@ class MarkedEchoSocketIT {
         MarkedEchoSocket second = open(two, prefix, 2)) {
       one.call(
           () -> {
-            first.sendOnLink("eth0", new MacAddress(0x0200_0000_0002L), ip(prefix + 1), ip(prefix + 2), 7, 8);
+            first.sendOnLink(
+                "eth0", new MacAddress(0x0200_0000_0002L), ip(prefix + 1), ip(prefix + 2), 7, 8);
             return first;
           });
 

@@ -36,7 +36,8 @@ class PromotionIT extends ServedCase {
     String launcher =
         "STARLING_CONTROL_DIR=\"%s/control-$(stat -Lc %%i /proc/self/ns/net)\" exec %s \"$@\""
             .formatted(folder, home.resolve("bin/starling"));
-    String commands = "replicated: false, onClaim: [%s], onRelease: [%s]".formatted(promote, demote);
+    String commands =
+        "replicated: false, onClaim: [%s], onRelease: [%s]".formatted(promote, demote);
     return LabSetup.of(3, home)
         .withObserver()
         .withLauncher(script("launcher", launcher))

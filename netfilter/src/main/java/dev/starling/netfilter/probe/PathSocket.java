@@ -6,7 +6,6 @@ import dev.starling.arpndp.wire.Ethernet;
 import dev.starling.arpndp.wire.MacAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.Map;
 

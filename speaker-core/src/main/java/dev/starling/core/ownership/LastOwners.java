@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * n1. This rule decides which IPs each kind of reservation covers, and keeps this node from gaining
  * those. Without it, the IP would move to n2 although n1 never failed, and its connections would
  * break. The rule takes no IP from a node that has it, and each reservation ends by itself. Without
- * this rule, a standby replaces a fit owner in the scripts {@code standby-returns-in-a-restart}
- * and {@code hidden-primary-stalls}, among others.
+ * this rule, a standby replaces a fit owner in the scripts {@code standby-returns-in-a-restart} and
+ * {@code hidden-primary-stalls}, among others.
  *
  * @param pastHeadStart the IPs for which this speaker has reconnected long enough ago
  */

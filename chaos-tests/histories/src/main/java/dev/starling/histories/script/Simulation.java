@@ -31,8 +31,10 @@ public record Simulation(Set<Feature> features, OptionalLong timing) {
     PROVIDER,
     /** The top of the file has the section {@code connections}. */
     CONNECTIONS,
-    /** With {@link #ONE_SERVICE}: the service promotes, as the database does. That only says how a
-     * history was found, since a stored script runs both ways. */
+    /**
+     * With {@link #ONE_SERVICE}: the service promotes, as the database does. That only says how a
+     * history was found, since a stored script runs both ways.
+     */
     PROMOTES
   }
 

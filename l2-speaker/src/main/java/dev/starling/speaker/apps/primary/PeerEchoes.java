@@ -1,14 +1,14 @@
 package dev.starling.speaker.apps.primary;
 
-import java.net.InetAddress;
-import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
-import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
 import dev.starling.arpndp.link.MarkedEchoSocket;
 import dev.starling.arpndp.wire.MarkedEcho;
 import dev.starling.core.absence.primary.edge.PrimaryReport.EchoHeard;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package dev.starling.core.absence.primary.probe;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.health.linkcheck.LinkChecks;

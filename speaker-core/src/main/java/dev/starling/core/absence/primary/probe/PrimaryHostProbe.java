@@ -1,11 +1,11 @@
 package dev.starling.core.absence.primary.probe;
 
-import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
-import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -128,7 +128,8 @@ public final class PrimaryHostProbe {
         out.send(new Effect.ProbeLink(link.name, target, null));
         for (ServiceIp witness : link.witnesses()) {
           if (witness.isIpv6() == target.isIpv6()) {
-            messages.forEach(message -> echoes.add(new Echo(target, new Via(witness), message, nowNanos)));
+            messages.forEach(
+                message -> echoes.add(new Echo(target, new Via(witness), message, nowNanos)));
           }
         }
       }

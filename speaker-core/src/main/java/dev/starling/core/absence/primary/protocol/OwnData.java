@@ -57,7 +57,8 @@ record OwnData(Facts facts, Memory memory, Lag lag) {
     if (!hasCheck()) {
       return preferred.isEmpty() || preferred.equals(facts.self().name());
     }
-    // A host that forgets its terms would take each boot for the first start, and overrule its check.
+    // A host that forgets its terms would take each boot for the first start, and overrule its
+    // check.
     return facts.disk().durable() && preferred.equals(facts.self().name());
   }
 
