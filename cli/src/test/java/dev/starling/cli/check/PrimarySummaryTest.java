@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class PrimarySummaryTest {
   private static final String NEAR = "{name: n2, address: 192.0.2.2}";
   private static final String ROUTED = "{name: n2, address: 198.51.100.2}";
+  private static final String SHARED = ", replicated: false";
   private static final String GATEWAY = "192.0.2.254";
   private static final String PROVIDED =
       ", interfaces: [eth1], announce: [provider], routeCommand: [route]";
@@ -28,6 +29,16 @@ class PrimarySummaryTest {
         .containsExactly(
             "services with a primary: db; if an onClaim only notifies, set promotes: false");
     assertThat(pair.warnings()).isEmpty();
+  }
+
+  @Test
+  void aServiceWithDataAndNoStandbyCheckIsWarnedWithBothRemedies() {
+    assertThat(summary(NEAR, "", ", replicated: true", GATEWAY).warnings())
+        .singleElement()
+        .asString()
+        .contains("starling rejoin", "when: standby", "replicated: false");
+    String checked = ", replicated: true, checks: [{tcp: 1, when: standby}]";
+    assertThat(summary(NEAR, "", checked, GATEWAY).warnings()).isEmpty();
   }
 
   @Test
@@ -110,7 +121,7 @@ class PrimarySummaryTest {
         %s
         services: [{name: db, ips: [203.0.113.80], onClaim: [up], onRelease: [down]%s}]
         """
-            .formatted(peers, top, service);
+            .formatted(peers, top, service.matches(".*(promotes|replicated).*") ? service : SHARED + service);
     var subnets =
         Map.of(
             "eth0", List.of(new Subnet(ServiceIp.of("192.0.2.1"), 24)),

@@ -207,7 +207,8 @@ class SettingsSchemaTest {
       try (Stream<Path> all = Files.walk(YamlExample.HOME.resolve(folder))) {
         for (Path file : all.filter(it -> it.toString().endsWith(".yaml")).sorted().toList()) {
           String text = Files.readString(file);
-          Stream.concat(Stream.of(text), YamlExample.embedded(YamlExample.documents(text)))
+          // The examples of a released manual share one file.
+          Stream.concat(Stream.of(text.split("(?m)^---\\n")), YamlExample.embedded(YamlExample.documents(text)))
               .filter(settings -> settings.matches("(?ms).*^keyFile:.*"))
               .forEach(found::add);
         }

@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ChecksConfigTest {
   static final String ROLE = "checks: [{exec: [is-primary], role: true}]";
+  static final String SYNCHRONOUS =
+      "onClaim: [a]\nreplicated: true\nonStandbyChange: [b]\nchecks: [{tcp: 1, when: standby}]";
   static final String FULL =
       """
       checks:
@@ -100,7 +102,7 @@ class ChecksConfigTest {
       textBlock =
           """
           []                                                    | 0
-          [{tcp: 1}]                                            | 4000
+          [{tcp: 1}]                                            | 4500
           [{tcp: 1}, {tcp: 2, interval: 2s, fall: 4}]           | 9000
           [{exec: [/bin/true]}]                                 | 12000
           [{tcp: 1, when: owner, onFailure: exclude}]           | 4000
@@ -109,6 +111,34 @@ class ChecksConfigTest {
   void theSlowestCheckOfFullWeightGivesTheLag(String checks, long millis) {
     assertThat(good("onClaim: [a]\nchecks: " + checks).takeover().checkLagNanos())
         .isEqualTo(Duration.ofMillis(millis).toNanos());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''                | {tcp: 1}               | 7
+          takeoverDelay: 9s | {tcp: 1, interval: 2s} | 5
+          ''                | {tcp: 1, fall: 1}      | 1
+          replicated: false | {tcp: 1}               | 1
+          promotes: false   | {tcp: 1}               | 1
+          """)
+  void onlyAPrimaryWithDataOfItsOwnGetsTimeToRecover(String more, String check, int runs) {
+    Thresholds thresholds =
+        good("onClaim: [a]\nchecks: [%s]\n%s".formatted(check, more))
+            .checks()
+            .getFirst()
+            .test()
+            .thresholds();
+
+    assertThat(thresholds.fallWhenDown()).isEqualTo(runs);
+    assertThat(thresholds.ofSlowRun().fallWhenDown()).isEqualTo(Math.min(runs, 3));
+  }
+
+  @Test
+  void theCoreLearnsOfTheCommandForAStandby() {
+    assertThat(good(SYNCHRONOUS).takeover().hasOnStandbyChange()).isTrue();
   }
 
   @Test
@@ -135,7 +165,7 @@ class ChecksConfigTest {
                 ServiceHealth.FULL_WEIGHT),
             new Check(
                 "https://[::1]:6443",
-                test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
+                test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 11)),
                 ServiceHealth.DEMOTED,
                 ServiceHealth.FULL_WEIGHT),
             new Check(
@@ -151,7 +181,7 @@ class ChecksConfigTest {
                 15),
             new Check(
                 "dns _ldap._tcp.example.com SRV",
-                test(dns, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
+                test(dns, half, Duration.ofSeconds(1), new Thresholds(2, 3, 11)),
                 ServiceHealth.DEMOTED,
                 ServiceHealth.FULL_WEIGHT));
     List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
@@ -281,6 +311,8 @@ class ChecksConfigTest {
           checks: [{tcp: 1, weight: 5, onFailure: exclude}] | no effect with onFailure
           checks: [{tcp: 80, when: master, startup: 5s}]    | always or owner or standby
           checks: [{tcp: 80, when: standby}]                | needs a primary
+          replicated: false                                 | needs a primary
+          onStandbyChange: [a]                              | needs a check with when: standby
           checks: [{tcp: 80, startup: 5s}]                  | no effect without when: owner
           checks: [{tcp: 80, when: always, backoff: 5s}]    | no effect without when: owner
           checks: [{tcp: 80, role: true}]                   | give http or exec

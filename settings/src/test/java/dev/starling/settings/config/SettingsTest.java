@@ -29,7 +29,7 @@ class SettingsTest {
       case "checks" -> "checks";
       case "onClaim", "onRelease", "promotes", "takeoverDelay", "onStateChange" -> "commands";
       case "webhookFile", "routeCommand", "commandTimeout", "commandUser" -> "commands";
-      case "fenceCommand", "fenceTimeout" -> "commands";
+      case "replicated", "onStandbyChange", "fenceCommand", "fenceTimeout" -> "commands";
       case "bgp" -> "bgp";
       case "detection", "witness", "settle", "restartGrace", "realtime" -> "detection";
       case "http" -> "http";
@@ -123,6 +123,7 @@ class SettingsTest {
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + ChecksConfigTest.ROLE
+                    + ChecksConfigTest.SYNCHRONOUS
                     + FenceConfigTest.FENCED
                     + VoterConfigTest.VOTER
                     + PlacementConfigTest.FULL
