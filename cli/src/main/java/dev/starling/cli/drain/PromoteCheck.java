@@ -5,7 +5,7 @@ import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.ServicePrimary;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -20,7 +20,7 @@ record PromoteCheck(ClusterStatus cluster) {
       return Optional.of(
           "no node is missing. To move a primary, run 'starling move SERVICE HOST'. To promote an unfit standby, run 'starling move --force SERVICE HOST'.");
     }
-    SortedSet<String> answering = new TreeSet<>();
+    Set<String> answering = new TreeSet<>();
     ownParts().forEach(part -> answering.addAll(part.answering()));
     if (!forced && !answering.isEmpty()) {
       return Optional.of(
@@ -36,8 +36,8 @@ record PromoteCheck(ClusterStatus cluster) {
   }
 
   /** Returns the hosts for which the operator vouches. */
-  SortedSet<String> awaited() {
-    SortedSet<String> hosts = undemoted();
+  Set<String> awaited() {
+    Set<String> hosts = undemoted();
     cluster.nodes().stream().filter(node -> !node.member()).forEach(it -> hosts.add(it.name()));
     // An edit may have taken the last primary out of the settings.
     ownParts()
@@ -51,7 +51,7 @@ record PromoteCheck(ClusterStatus cluster) {
     return cluster.node(cluster.node()).stream().flatMap(it -> it.reported().primaries().stream());
   }
 
-  private SortedSet<String> undemoted() {
+  private Set<String> undemoted() {
     List<String> hosts =
         cluster.primaries().stream()
             .flatMap(it -> it.standbys().stream())

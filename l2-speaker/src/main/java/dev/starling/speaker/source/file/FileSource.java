@@ -332,7 +332,7 @@ public final class FileSource {
   private static Problem problemOf(Fault setting) {
     String remedy = setting.remedy();
     return ProblemCode.SETTING_LEFT_OUT.of(
-        "The setting %s in line %d %s."
+        "The setting %s in line %s %s."
             .formatted(setting.path(), setting.line(), setting.problem()),
         Character.toUpperCase(remedy.charAt(0)) + remedy.substring(1) + ".");
   }

@@ -74,7 +74,7 @@ record PromotionBlocks(String node, Fences fences) {
       return ReplicaFindings.REPAIR_DISK;
     }
     if (replica.report().served().number() == 0) {
-      return "Name the host that has the newest data: run `starling move %s HOST --force`."
+      return "Run `starling move %s HOST --force` for the host with the newest data."
           .formatted(service);
     }
     return "Start the host that was the primary last. To accept the loss of the newest writes, run `starling move %s %s --force`."

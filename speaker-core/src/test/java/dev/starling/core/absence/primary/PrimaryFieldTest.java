@@ -23,6 +23,11 @@ class PrimaryFieldTest {
       List.of(new ProbedCard(ServiceIp.of("192.0.2.11"), true));
 
   private static Declared primary(long term) {
+    return primary(term, ReplicaReport.Copies.NONE, PromotionObstacle.Reason.NONE);
+  }
+
+  private static Declared primary(
+      long term, ReplicaReport.Copies copies, PromotionObstacle.Reason obstacle) {
     var held = new Term(term, "n1");
     var vote = new ReplicaReport.Vote(held, 7, true);
     var report =
@@ -40,9 +45,8 @@ class PrimaryFieldTest {
             true,
             false,
             false,
-            ReplicaReport.Copies.NONE);
-    return new Declared(
-        report, 3_000_000_000L, false, PromotionObstacle.Reason.NONE, new Wish("n2", true));
+            copies);
+    return new Declared(report, 3_000_000_000L, false, obstacle, new Wish("n2", true));
   }
 
   private static PrimaryField field(int services, IntUnaryOperator term) {
@@ -63,6 +67,18 @@ class PrimaryFieldTest {
         .isEqualTo(
             "020104c000020b01010000026e33000104000f0000000000000000000100fffffffffffffffe00000000000000020002026e31000000000000000700000000000000020002000000000000000200000bb800050003026e320001000a00000000000009");
     assertThat(PrimaryField.parse(bytes)).isEqualTo(field(1, _ -> 2));
+  }
+
+  /** A speaker of release 0.5 would refuse the whole field for a reason that it does not know. */
+  @Test
+  void aNewerReasonTravelsAsAnOlderOne() {
+    var copies = new ReplicaReport.Copies(true, false, true);
+    ServiceIp ip = ServiceIp.of("10.0.0.1");
+    var entries = Map.of(ip, primary(2, copies, PromotionObstacle.Reason.UNLISTED));
+    var field = new PrimaryField(false, true, CARDS, List.of(), entries, Map.of(ip, 9));
+
+    assertThat(Objects.requireNonNull(PrimaryField.parse(field.encode(1_024))).entries())
+        .containsEntry(ip, primary(2, copies, PromotionObstacle.Reason.HOST_ANSWERS));
   }
 
   @Test

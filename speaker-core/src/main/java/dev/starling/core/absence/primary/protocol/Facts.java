@@ -14,7 +14,7 @@ import java.util.List;
  *     the last {@link Decision#retained} or the {@link Memory} names
  * @param leased whether the members have heard this host within the timeout
  * @param outcome how the last command has ended; each end is given once
- * @param standbyChange the same for {@code onStandbyChange}
+ * @param standbyChange the same for the command of {@link Redundancy}
  */
 public record Facts(
     Self self,

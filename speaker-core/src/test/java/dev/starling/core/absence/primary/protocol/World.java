@@ -304,7 +304,7 @@ final class World implements Cloneable {
     aloneTicks = alone && counts && faults > 0 ? Math.min(ALONE_TICKS, aloneTicks + 1) : 0;
     for (ModelHost host : hosts) {
       boolean misses = primary != null && primary != host && isServing(primary) && !primary.excused;
-      if (misses && host.current && !primary.waits && !isReplicating(host)) {
+      if (misses && host.current && !hosts.get(lastPrimary).waits && !isReplicating(host)) {
         host.behindTicks = Math.min(BEHIND_TICKS, host.behindTicks + 1);
       }
       host.excused |= (!host.isAwake() || host.role() == Role.UNDEMOTED) && writesUnseen(host);
