@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +41,15 @@ final class PostgresHosts {
         mount --bind /run/boot-id /proc/sys/kernel/random/boot_id
       """;
 
-  private static final String PSQL = "cd / && runuser -u postgres -- psql -qAt app -c ";
+  /** The guide is for one standby. A trio waits for both, and never goes on without them. */
+  private static final String TRIO =
+      """
+      sed -i '/onStandbyChange/d; /name: n2/{p;s/n2/n3/;s/[.]12/.13/}' /etc/starling/starling.yaml
+      sed -i "s/WHERE application_name/WHERE sync_state = 'sync' AND application_name/" \\
+        /etc/starling/is-streaming
+      """;
+
+  static final String PSQL = "cd / && runuser -u postgres -- psql -qAt app -c ";
   private static final String TABLE =
       """
       CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), host text DEFAULT current_setting('lab.host'),
@@ -85,8 +94,7 @@ final class PostgresHosts {
       run(node, edit);
     }
     if (nodes.contains("n3")) {
-      String peer = "sed -i '/name: n2/{p;s/n2/n3/;s/[.]12/.13/}' /etc/starling/starling.yaml";
-      nodes.forEach(node -> run(node, peer));
+      nodes.forEach(node -> run(node, TRIO));
       run("n3", "systemctl enable --now starling");
     }
     guide.follow("Start the primary");
@@ -140,9 +148,19 @@ final class PostgresHosts {
     run(primary, DATABASE + "kill -KILL $database || true");
   }
 
-  void goOnWithoutTheStandby() {
-    guide.follow("Go on without the standby", Map.of("the primary", primary));
+  /** Waits until the primary confirms commits alone. */
+  void awaitOnlyCopy() {
+    lab.await(primary, "test -z \"$(" + PSQL + "'SHOW synchronous_standby_names')\"", "");
     awaitWrites();
+  }
+
+  void awaitFitStandbys() {
+    for (String node : nodes) {
+      if (!node.equals(primary)) {
+        lab.await(primary, "starling status", node + " (fit)");
+      }
+    }
+    lab.await(primary, "starling status --check", "healthy");
   }
 
   /** Waits for a speaker to rejoin, and for a failback that must not come. */
@@ -159,6 +177,14 @@ final class PostgresHosts {
     assertThat(role.output().lines()).as(lab::logs).doesNotContain("f");
   }
 
+  /** Returns the output of a command that must fail. */
+  String refused(String node, String command) {
+    Shell.Result result = lab.on(node).attempt(lab.adapt(command));
+    assertThat(result.code()).as(() -> command + result.output() + lab.logs()).isNotZero();
+    System.out.println(command + ": " + result.output());
+    return result.output();
+  }
+
   String run(String node, String script) {
     Shell.Result result = lab.on(node).attempt(lab.adapt(script));
     assertThat(result.code()).as(() -> script + result.output() + lab.logs()).isZero();
@@ -168,22 +194,22 @@ final class PostgresHosts {
   /** Makes a new standby of each host that is none, and waits until the cluster is healthy. */
   void rebuild() {
     for (String node : nodes) {
-      if (!node.equals(primary) && !isStreaming(node)) {
-        // A standby that was ahead of the promoted one cannot follow it.
-        var _ = lab.on(node).attempt(lab.adapt("pg_ctlcluster 15 main stop -m immediate"));
-        guide.follow("Build the standby", Map.of("the primary", primary, "the standby", node));
+      if (node.equals(primary) || isStreaming(node)) {
+        continue;
+      }
+      if (nodes.size() == 2) {
+        guide.follow("Build the standby", Map.of("the standby", node));
+      } else {
+        run(node, "/etc/starling/rebuild-standby");
       }
     }
-    sql(
-        primary,
-        "ALTER SYSTEM SET synchronous_standby_names = '%s (*)'".formatted(nodes.size() - 1),
-        "SELECT pg_reload_conf()");
-    for (String node : nodes) {
-      if (!node.equals(primary)) {
-        lab.await(primary, "starling status", node + " (fit)");
-      }
+    if (nodes.size() > 2) {
+      sql(
+          primary,
+          "ALTER SYSTEM SET synchronous_standby_names = '2 (starling)'",
+          "SELECT pg_reload_conf()");
     }
-    lab.await(primary, "starling status --check", "healthy");
+    awaitFitStandbys();
   }
 
   private boolean isStreaming(String node) {
@@ -239,9 +265,17 @@ final class PostgresHosts {
         .as(() -> "the client's lost writes, " + event + lab.logs())
         .isEmpty();
     System.out.printf(
-        "%s: %s is the primary, and has all %s commits of the client%n",
-        event, primary, ofTheClient.size());
+        "%s: %s is the primary, and has all %s commits of the client, which waited up to %s ms%n",
+        event, primary, ofTheClient.size(), longestWaitMillis(ofTheClient));
     sinceMicros = writes.getLast().micros;
+  }
+
+  private long longestWaitMillis(List<Write> writes) {
+    return IntStream.range(1, writes.size())
+        .filter(i -> writes.get(i).micros > sinceMicros)
+        .mapToLong(i -> (writes.get(i).micros - writes.get(i - 1).micros) / 1000)
+        .max()
+        .orElse(0);
   }
 
   private List<Write> confirmed() {

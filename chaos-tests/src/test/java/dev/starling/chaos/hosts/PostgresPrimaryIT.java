@@ -59,12 +59,12 @@ class PostgresPrimaryIT {
       hosts.rebuild();
 
       hosts.cutThePower("n2");
-      hosts.goOnWithoutTheStandby();
+      hosts.awaitOnlyCopy();
       rebootTheRouter(lab, hosts);
       hosts.boot("n2");
       hosts.awaitReturn("n2");
       bootBoth(hosts);
-      hosts.judge("after a boot of both hosts, an asynchronous standby first", 0);
+      hosts.judge("after a boot of both hosts, a returned standby first", 0);
       hosts.rebuild();
 
       hosts.cutThePower("n1");
@@ -100,7 +100,7 @@ class PostgresPrimaryIT {
       hosts.rebuild();
       hosts.run("n1", "starling move db n2");
       hosts.judge("after a move", 1);
-      assertRefused(lab, "n2", "starling move db n1");
+      hosts.refused("n2", "starling move db n1");
       hosts.judge("after a refused move to the old primary", 0);
     }
   }
@@ -251,7 +251,7 @@ class PostgresPrimaryIT {
     String primary = hosts.primary();
     String standby = hosts.standby();
     hosts.cutThePower(standby);
-    hosts.goOnWithoutTheStandby();
+    hosts.awaitOnlyCopy();
     hosts.sql(primary, "ALTER SYSTEM SET wal_keep_size = 0", "SELECT pg_reload_conf()");
     for (int segment = 0; segment < 3; segment++) {
       hosts.sql(primary, "SELECT pg_switch_wal()", "CHECKPOINT");
@@ -261,17 +261,11 @@ class PostgresPrimaryIT {
     lab.await(standby, "cat /var/log/postgresql/*.log", "has already been removed");
     hosts.awaitReturn(standby);
     lab.await(standby, "starling status --json", "standby_unfit");
-    assertRefused(lab, primary, "starling drain");
-    assertRefused(lab, primary, "starling move db " + standby);
+    hosts.refused(primary, "starling drain");
+    hosts.refused(primary, "starling move db " + standby);
     hosts.judge("after a refused drain to a standby that is too old", 0);
     hosts.crashTheDatabase();
     hosts.judge("after a crash beside a standby that is too old", 0);
-  }
-
-  private static void assertRefused(GuideLab lab, String node, String command) {
-    Shell.Result result = lab.on(node).attempt(command);
-    assertThat(result.code()).as(() -> result.output() + lab.logs()).isNotZero();
-    System.out.println(command + ": " + result.output());
   }
 
   private static void play(List<String> nodes) throws IOException {

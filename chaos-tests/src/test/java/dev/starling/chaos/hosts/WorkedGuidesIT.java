@@ -194,7 +194,6 @@ class WorkedGuidesIT {
 
       Map<String, String> first = Map.of("the primary", "n1", "the standby", "n2");
       guide.follow("Build the standby", first);
-      guide.follow("Go on without the standby", first);
       guide.follow("Remove Starling", first);
       assertCommits(lab, 5, "1\n2\n3\n4\n5");
       assertThat(guide.notFollowed()).isEmpty();
