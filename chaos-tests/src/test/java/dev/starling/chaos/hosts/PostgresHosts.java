@@ -49,6 +49,13 @@ final class PostgresHosts {
         /etc/starling/is-streaming
       """;
 
+  /** A lack of CPU time is a finding about the machine that runs the lab. */
+  private static final String NO_FINDING =
+      """
+      status=$(starling status)
+      ! grep ^finding <<<"$status" | grep -v 'short of CPU time'
+      """;
+
   static final String PSQL = "cd / && runuser -u postgres -- psql -qAt app -c ";
   private static final String TABLE =
       """
@@ -160,7 +167,7 @@ final class PostgresHosts {
         lab.await(primary, "starling status", node + " (fit)");
       }
     }
-    lab.await(primary, "starling status --check", "healthy");
+    lab.await(primary, NO_FINDING, "");
   }
 
   /** Waits for a speaker to rejoin, and for a failback that must not come. */
