@@ -67,6 +67,8 @@ final class GuideLab implements Machines, AutoCloseable {
     enter.addAll(List.of("--mount", "--pid", "--net", "--uts", "--ipc", "/usr/bin/env", "-i"));
     enter.add("PATH=/usr/local/bin:/usr/sbin:/usr/bin");
     enter.add("JAVA_HOME=" + System.getProperty("java.home"));
+    // Labs that run side by side shorten their speakers' warm-up with this variable.
+    enter.add("STARLING_JAVA_OPTS=" + System.getenv().getOrDefault("STARLING_JAVA_OPTS", ""));
     Shell host = new Shell(folder, enter);
     host.run(
         """
