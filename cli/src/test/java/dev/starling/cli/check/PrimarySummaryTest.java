@@ -121,7 +121,10 @@ class PrimarySummaryTest {
         %s
         services: [{name: db, ips: [203.0.113.80], onClaim: [up], onRelease: [down]%s}]
         """
-            .formatted(peers, top, service.matches(".*(promotes|replicated).*") ? service : SHARED + service);
+            .formatted(
+                peers,
+                top,
+                service.matches(".*(promotes|replicated).*") ? service : SHARED + service);
     var subnets =
         Map.of(
             "eth0", List.of(new Subnet(ServiceIp.of("192.0.2.1"), 24)),

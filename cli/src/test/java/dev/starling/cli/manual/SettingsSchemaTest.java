@@ -208,7 +208,9 @@ class SettingsSchemaTest {
         for (Path file : all.filter(it -> it.toString().endsWith(".yaml")).sorted().toList()) {
           String text = Files.readString(file);
           // The examples of a released manual share one file.
-          Stream.concat(Stream.of(text.split("(?m)^---\\n")), YamlExample.embedded(YamlExample.documents(text)))
+          Stream.concat(
+                  Stream.of(text.split("(?m)^---\\n")),
+                  YamlExample.embedded(YamlExample.documents(text)))
               .filter(settings -> settings.matches("(?ms).*^keyFile:.*"))
               .forEach(found::add);
         }

@@ -77,8 +77,9 @@ record PromotionBlocks(String node, Fences fences) {
       return "Run `starling move %s HOST --force` for the host with the newest data."
           .formatted(service);
     }
-    return "Start the host that was the primary last. To accept the loss of the newest writes, run `starling move %s %s --force`."
-        .formatted(service, node);
+    String force = "starling move %s %s --force".formatted(service, node);
+    return "Start the host that was the primary last. To accept the loss of the newest writes, "
+        + "run `%s`.".formatted(force);
   }
 
   private static Problem blocked(String service, String why, String remedy) {

@@ -3,7 +3,6 @@ package dev.starling.core.absence.primary;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.absence.primary.protocol.Facts;
-import dev.starling.core.absence.primary.protocol.Fitness;
 import dev.starling.core.absence.primary.protocol.KnownHost;
 import dev.starling.core.absence.primary.protocol.PromotionObstacle;
 import dev.starling.core.absence.primary.protocol.Role;
@@ -182,12 +181,15 @@ final class ReplicaFindings {
 
   private static Problem standbyUnfit(Replica replica, String service, String why) {
     String remedy =
-        "Make its application a standby of the present primary, so that all its checks pass.";
-    if (!replica.takeover().checksStandby() && replica.report().fitness() == Fitness.OUTDATED) {
-      remedy =
-          "Once its application is a standby that has caught up, run `starling rejoin %s` here. A check with `when: standby` does that by itself. If the hosts have no data of their own, set `replicated: false`."
-              .formatted(service);
-    }
+        switch (replica.report().fitness()) {
+          case FAILING -> "Read the command's error in this node's log, and repair its cause.";
+          case NO_DISK -> REPAIR_DISK;
+          case FIT, OUTDATED, BEHIND ->
+              replica.takeover().checksStandby()
+                  ? "Make its application a standby of the present primary, so that all its checks pass."
+                  : "Once its application is a standby that has caught up, run `starling rejoin %s` here. A check with `when: standby` does that by itself. If the hosts have no data of their own, set `replicated: false`."
+                      .formatted(service);
+        };
     return ProblemCode.STANDBY_UNFIT.of(
         "This node would not be promoted for service %s, because %s.".formatted(service, why),
         remedy);
