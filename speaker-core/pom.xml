@@ -89,7 +89,10 @@
             <id>simulation</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>dev/starling/sim/**</include></includes>
+              <includes>
+                <include>dev/starling/sim/**</include>
+                <include>dev/starling/core/Cast*</include>
+              </includes>
               <!-- Maven resolves the jar even when it skips the tests. -->
               <skip>false</skip>
             </configuration>
