@@ -45,6 +45,10 @@ final class LinksTest {
   void everyPageThatASourceScriptOrManifestNamesExists() throws IOException {
     List<Link> links = new ArrayList<>();
     for (Path file : files(HOME)) {
+      // The stored examples of an earlier manual name the pages of that manual.
+      if (file.getParent().endsWith("compat/files/manuals")) {
+        continue;
+      }
       // This charset also reads binary files.
       PATH.matcher(Files.readString(file, ISO_8859_1))
           .results()

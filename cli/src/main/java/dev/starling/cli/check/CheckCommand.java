@@ -8,7 +8,7 @@ import dev.starling.cli.KeyCheck;
 import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.Plural;
 import dev.starling.settings.config.ConfigFile;
-import dev.starling.settings.config.Fault;
+import dev.starling.settings.config.OmittedSetting;
 import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.AssignReview;
@@ -107,8 +107,8 @@ public final class CheckCommand implements Command {
     }
     reading.faults().forEach(fault -> console.err().println(fault.text(name)));
     List<String> warnings = new ArrayList<>();
-    for (Fault each : reading.leftOut()) {
-      warnings.add(each.path() + ": " + each.problem() + "; " + each.remedy());
+    for (OmittedSetting each : reading.leftOut()) {
+      warnings.add(each.path() + ": is left out, because " + each.cause() + "; " + each.remedy());
     }
     String keyFile = reading.keyFile();
     Path key = keyFile == null ? null : SettingsFiles.keyFile(place, keyFile);

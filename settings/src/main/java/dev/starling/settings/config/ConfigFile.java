@@ -25,7 +25,7 @@ public final class ConfigFile {
    */
   public record Reading(
       List<Fault> faults,
-      List<Fault> leftOut,
+      List<OmittedSetting> leftOut,
       @Nullable String keyFile,
       boolean kubernetes,
       @Nullable SpeakerSettings config) {}

@@ -119,7 +119,7 @@ public final class Value {
    * @param cause a clause that does not quote the file, because the status shows it
    */
   public void leaveOut(String cause, String remedy) {
-    place.faults.leaveOut(place.node, path(), "is left out, because " + cause, remedy);
+    place.faults.leaveOut(place.node, path(), cause, remedy);
   }
 
   /** Notes a fault in which {@code problem} follows the value. */

@@ -7,7 +7,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Encodings;
-import dev.starling.settings.config.Fault;
+import dev.starling.settings.config.OmittedSetting;
 import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.Settings;
 import dev.starling.settings.config.SpeakerSettings;
@@ -329,11 +329,11 @@ public final class FileSource {
     return new Outcome.Applied(whole, keys);
   }
 
-  private static Problem problemOf(Fault setting) {
+  private static Problem problemOf(OmittedSetting setting) {
     String remedy = setting.remedy();
     return ProblemCode.SETTING_LEFT_OUT.of(
-        "The setting %s in line %s %s."
-            .formatted(setting.path(), setting.line(), setting.problem()),
+        "The setting %s in line %s is left out, because %s."
+            .formatted(setting.path(), setting.line(), setting.cause()),
         Character.toUpperCase(remedy.charAt(0)) + remedy.substring(1) + ".");
   }
 

@@ -2,6 +2,7 @@ package dev.starling.settings.config.yaml;
 
 import dev.starling.election.Plural;
 import dev.starling.settings.config.Fault;
+import dev.starling.settings.config.OmittedSetting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,7 @@ public final class Faults {
   private static final int MAX_SHOWN = 60;
 
   private final List<Fault> told = new ArrayList<>();
-  private final List<Fault> leftOut = new ArrayList<>();
+  private final List<OmittedSetting> leftOut = new ArrayList<>();
   private int count;
 
   /** Notes a fault at a node. */
@@ -31,14 +32,14 @@ public final class Faults {
   }
 
   /** Notes a setting that is not applied. It is no fault, so the file stays valid. */
-  public void leaveOut(YamlNode at, String path, String problem, String remedy) {
+  public void leaveOut(YamlNode at, String path, String cause, String remedy) {
     if (leftOut.size() < MAX_TOLD) {
-      leftOut.add(new Fault(at.line(), at.column(), path, problem, remedy));
+      leftOut.add(new OmittedSetting(at.line(), path, cause, remedy));
     }
   }
 
   /** Returns the first {@link #MAX_TOLD} settings that are not applied. */
-  public List<Fault> leftOut() {
+  public List<OmittedSetting> leftOut() {
     return List.copyOf(leftOut);
   }
 
