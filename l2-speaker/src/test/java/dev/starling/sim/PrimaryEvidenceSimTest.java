@@ -186,6 +186,35 @@ class PrimaryEvidenceSimTest {
   }
 
   @Test
+  void theFirstPrimaryIsNotDemotedWhenItsPeerStartsLater() {
+    run(
+        2,
+        run -> {
+          run.play("power standby for 20s\npower FIRST for 4s");
+          run.player().hosts.forEach(host -> host.edges.wipe());
+          run.passFaults(35);
+          assertThat(run.serving()).containsExactly(run.first());
+          assertThat(run.commands()).noneMatch(it -> it.startsWith("first runs onRelease"));
+        });
+  }
+
+  @Test
+  void aFailedDemotionIsNoProblemOnceThePrimaryHasResumedForAWhile() {
+    run(
+        2,
+        run -> {
+          run.first().releaseFails = true;
+          run.play("drain FIRST for 3s");
+          run.passFaults(10);
+          run.first().releaseFails = false;
+          assertThat(run.serving()).containsExactly(run.first());
+          assertThat(run.problems()).contains("demotion_failed");
+          run.pass(30_000);
+          assertThat(run.problems()).doesNotContain("demotion_failed");
+        });
+  }
+
+  @Test
   void aReinstalledStandbyThatCannotJoinIsNotPromoted() {
     run(
         2,

@@ -64,7 +64,7 @@ public enum Silence {
   AWAITING_FENCE,
   /** The members, or the winner's disk, have yet to confirm the term of a promotion. */
   AWAITING_TERM,
-  /** The winner has been off or cut off, and a missing host may have been promoted meanwhile. */
+  /** The winner cannot rule out that another host has been the primary, and has newer data. */
   MAY_BE_OUTDATED,
   /** Each candidate has missed a promotion, fails its standby check, or cannot store a term. */
   NO_FIT_STANDBY

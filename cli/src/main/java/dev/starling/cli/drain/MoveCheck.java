@@ -119,7 +119,7 @@ final class MoveCheck {
     String unfit = node.reported().partIn(service).map(PrimaryStatus::unfit).orElse("");
     if (!unfit.isEmpty()) {
       return Optional.of(
-          "%s is no fit standby of %s: %s. Repair it, or give --force and lose the writes that it lacks."
+          "%s is no fit standby of %s: %s. 'starling status' has the remedy. Or give --force, and lose the writes that it lacks."
               .formatted(host, service, unfit));
     }
     List<String> failing =

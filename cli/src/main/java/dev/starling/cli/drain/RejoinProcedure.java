@@ -67,13 +67,22 @@ record RejoinProcedure(SpeakerClient client, String service, Poller poller) {
 
   private Progress judge(ClusterStatus cluster) {
     String unfit = ownPart(cluster).map(PrimaryStatus::unfit).orElse("it reports no role");
-    return unfit.isEmpty()
-        ? Progress.DONE
-        : new Progress(
-            State.PENDING,
-            List.of(
+    if (unfit.isEmpty()) {
+      return Progress.DONE;
+    }
+    List<String> failing =
+        cluster.node(cluster.node()).stream()
+            .flatMap(node -> node.reported().checks().failed().stream())
+            .filter(check -> check.service().equals(service))
+            .map(check -> "Its check %s fails. Repair that first.".formatted(check.name()))
+            .toList();
+    return new Progress(
+        State.PENDING,
+        failing.isEmpty()
+            ? List.of(
                 "The cause is that " + unfit + ".",
-                "All its checks must pass. If the service has a check with 'when: standby', that check alone decides."));
+                "Its onRelease must have succeeded, and all its checks must pass. If the service has a check with 'when: standby', that check alone decides.")
+            : failing);
   }
 
   private Optional<PrimaryStatus> ownPart(ClusterStatus cluster) {

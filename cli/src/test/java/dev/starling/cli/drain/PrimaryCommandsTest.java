@@ -309,6 +309,9 @@ class PrimaryCommandsTest {
     n2.role = "primary";
     assertThat(rejoin("db", () -> {})).isEqualTo(3);
     assertThat(out.toString()).contains("n1 is no fit standby of db", "it may lack writes");
+    n1.failedChecks = List.of(Map.of("service", "db", "name", "ready"));
+    assertThat(rejoin("db", () -> {})).isEqualTo(3);
+    assertThat(out.toString()).contains("Its check ready fails");
     assertThat(rejoin("db", () -> n1.unfit = "")).isZero();
     assertThat(out.toString()).isEqualTo("n1 is a fit standby of db.\n");
   }

@@ -79,8 +79,7 @@ public final class ElectionReasons {
       case "DEMOTION_FAILED" ->
           new Reason(
               "the old primary's onRelease has failed, and its application may still serve",
-              "Repair the command or stop the application there. If its speaker has stopped,"
-                  + " stop the application and run starling promote on the successor.");
+              "Repair the command. Or stop the old primary's application, and run starling promote --force on the standby.");
       case "PRIMARY_UNCONFIRMED", "AWAITING_FENCE", "MAY_BE_OUTDATED", "NO_FIT_STANDBY" ->
           promotion(code);
       case "STALE_PLAN" -> OWNER_UNKNOWN;
@@ -107,12 +106,12 @@ public final class ElectionReasons {
               "Ask again. If this lasts, read the command's error in the winner's log.");
       case "MAY_BE_OUTDATED" ->
           new Reason(
-              "the node has been off or cut off, and a missing node may have been the primary meanwhile",
-              "Start the missing nodes, or repair the network. If they are lost with their newest writes, run starling promote.");
+              "the node cannot rule out that another node has been the primary, and has newer data",
+              "Start the missing nodes or repair the network, and add a new service to every node's file. starling status names the node, and the command for one that is lost.");
       default ->
           new Reason(
               "no standby is fit to be promoted",
-              "Start or undrain the last primary, or repair a standby; starling status says why each is unfit.");
+              "Start or undrain the last primary, if there was one, or repair a standby. starling status says why each is unfit, and how to force a promotion.");
     };
   }
 

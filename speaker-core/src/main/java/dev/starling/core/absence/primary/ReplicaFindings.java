@@ -38,6 +38,12 @@ final class ReplicaFindings {
 
   private static final long MARGIN_NANOS = 1_000_000_000L;
 
+  /** How long a primary that has resumed still tells why it has not moved. */
+  private static final long RESUMED_NANOS = 30_000_000_000L;
+
+  private static final String AWAITS_PRIMARY =
+      "the primary has yet to confirm, by onStandbyChange, that it has all writes";
+
   static final String REPAIR_DISK =
       "Repair the disk of the state folder, or free space on it. The log has the error.";
 
@@ -99,7 +105,7 @@ final class ReplicaFindings {
     String name = service.name();
     State state = replica.state();
     boolean served = facts.peers().stream().anyMatch(ReplicaFindings::isPrimary);
-    String unfit = replica.declared().candidate() ? unfit(replica, served) : "";
+    String unfit = replica.declared().candidate() ? unfit(replica, facts, served) : "";
     if (replica.declared().candidate() || state.role().mayWrite()) {
       Term term = replica.report().served();
       var own =
@@ -113,7 +119,11 @@ final class ReplicaFindings {
       byService.merge(name, own, (first, _) -> state.role().mayWrite() ? own : first);
     }
     if (state.commands().undemoted() && state.role().mayWrite()) {
-      found.add(demotionFailed(name));
+      if (state.role() != Role.PRIMARY) {
+        found.add(demotionFailed(name));
+      } else if (!recordCondition("resumed " + name, RESUMED_NANOS, nowNanos)) {
+        found.add(resumedAfterFailedDemotion(name));
+      }
     }
     boolean gaveUp = state.commands().hasGivenUp() && !state.role().leads() && !served;
     if ((state.role() == Role.PROMOTING && state.commands().failures() > 0) || gaveUp) {
@@ -135,17 +145,21 @@ final class ReplicaFindings {
     return peer.isMember() && peer.report() != null && peer.report().role().leads();
   }
 
+  private static boolean isAlone(KnownHost peer) {
+    return peer.isMember() && peer.report() != null && peer.report().copies().alone();
+  }
+
   static String word(Role role) {
     return role == Role.INHERITED ? "primary" : role.name().toLowerCase(Locale.ROOT);
   }
 
-  private static String unfit(Replica replica, boolean served) {
+  private static String unfit(Replica replica, Facts facts, boolean served) {
     if (replica.declared().obstacle() == PromotionObstacle.Reason.TIE_LOST
         && !replica.state().role().leads()) {
       return "it may have missed a promotion";
     }
     return switch (replica.report().fitness()) {
-      case OUTDATED -> outdated(replica);
+      case OUTDATED -> outdated(replica, facts);
       case BEHIND -> "its standby check fails";
       case NO_DISK -> "it cannot store its term";
       case FAILING ->
@@ -156,20 +170,33 @@ final class ReplicaFindings {
     };
   }
 
-  private static String outdated(Replica replica) {
+  private static String outdated(Replica replica, Facts facts) {
     if (replica.report().served().number() == 0) {
       return "nothing shows that it has the newest data";
+    }
+    if (replica.report().copies().follows()
+        && facts.peers().stream().anyMatch(ReplicaFindings::isAlone)) {
+      return AWAITS_PRIMARY;
     }
     return replica.takeover().checksStandby()
         ? "it has not been a working standby in the present term"
         : "it may lack writes, and the service has no standby check";
   }
 
-  private static Problem demotionFailed(String service) {
+  private Problem demotionFailed(String service) {
     return ProblemCode.DEMOTION_FAILED.of(
-        "onRelease of service %s has failed, so its application may still be the primary here. No other node is promoted meanwhile."
-            .formatted(service),
-        "Read the command's error in this node's log, and repair its cause. Or stop the application here, and run `starling promote --force` on the standby.");
+        "onRelease of service %s has failed, so its application may still be the primary on %s. No other node is promoted meanwhile."
+            .formatted(service, node),
+        "Read the command's error in the log of %s, and repair its cause. Or stop the application on %s, and run `starling promote --force` on the standby."
+            .formatted(node, node));
+  }
+
+  private Problem resumedAfterFailedDemotion(String service) {
+    return ProblemCode.DEMOTION_FAILED.of(
+        "onRelease of service %s has failed, so %s has stayed the primary."
+            .formatted(service, node),
+        "Read the command's error in the log of %s, and repair its cause before the next move."
+            .formatted(node));
   }
 
   private static Problem promotionFailed(String service) {
@@ -179,20 +206,26 @@ final class ReplicaFindings {
         "Read the command's error in this node's log, and repair its cause. The command is repeated, and another fit node gets its turn after three attempts.");
   }
 
-  private static Problem standbyUnfit(Replica replica, String service, String why) {
+  private Problem standbyUnfit(Replica replica, String service, String why) {
     String remedy =
         switch (replica.report().fitness()) {
           case FAILING -> "Read the command's error in this node's log, and repair its cause.";
           case NO_DISK -> REPAIR_DISK;
-          case FIT, OUTDATED, BEHIND ->
-              replica.takeover().checksStandby()
-                  ? "Make its application a standby of the present primary, so that all its checks pass."
-                  : "Once its application is a standby that has caught up, run `starling rejoin %s` here. A check with `when: standby` does that by itself. If the hosts have no data of their own, set `replicated: false`."
-                      .formatted(service);
+          case FIT, OUTDATED, BEHIND -> remedyForData(replica, service, why);
         };
     return ProblemCode.STANDBY_UNFIT.of(
         "This node would not be promoted for service %s, because %s.".formatted(service, why),
         remedy);
+  }
+
+  private String remedyForData(Replica replica, String service, String why) {
+    if (why.equals(AWAITS_PRIMARY)) {
+      return "If this lasts, read the error of onStandbyChange in the primary's log.";
+    }
+    return replica.takeover().checksStandby()
+        ? "Make its application a standby of the present primary, so that all its checks pass."
+        : "Once its application is a standby that has caught up, run `starling rejoin %s` on %s. A check with `when: standby` does that by itself. If the hosts have no data of their own, set `replicated: false`."
+            .formatted(service, node);
   }
 
   void diskFails() {

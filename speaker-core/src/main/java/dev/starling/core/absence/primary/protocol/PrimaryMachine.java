@@ -76,7 +76,8 @@ public final class PrimaryMachine {
     resumes = state.resumes();
     lag = state.lag();
     redundancy = state.redundancy();
-    boolean starts = role == Role.STARTING && facts.election() == Election.UNSETTLED;
+    boolean starts =
+        role == Role.STARTING && (facts.election() == Election.UNSETTLED || waitsForHosts());
     commands = state.commands().after(starts ? 0 : facts.time().elapsedNanos());
   }
 
@@ -499,12 +500,14 @@ public final class PrimaryMachine {
     boolean awaited =
         facts.members().stream()
             .anyMatch(it -> it.isActive() || (it.chosen() && resumes == Resumption.NO));
-    // While a new service waits for its hosts, a database that already runs here stays as it is.
-    boolean waitsForHosts =
-        memory.isBlank() && facts.self().candidate() && history().gap().exists();
     boolean outdated = facts.election() != Election.UNSETTLED && data().isOutdated();
     boolean due = facts.election() == Election.YIELD || outdated || commands.isDue();
-    return awaited || (due && !waitsForHosts);
+    return awaited || (due && !waitsForHosts());
+  }
+
+  /** While a new service waits for its hosts, a database that already runs here stays as it is. */
+  private boolean waitsForHosts() {
+    return memory.isBlank() && facts.self().candidate() && history().gap().exists();
   }
 
   /** Whether this host should have the service before any other, whatever their ranks. */
