@@ -183,7 +183,6 @@ class ParsersTest {
           Map.entry(
               SPEAKER + "apps.probe.ServiceProbeHost", "compares twelve bytes with two constants"),
           Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
-          Map.entry("dev.starling.netfilter.gateway.GatewayLayout", "masks an IPv4 address"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry("dev.starling.core.ProblemCatalog", "looks a word up in a map"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),

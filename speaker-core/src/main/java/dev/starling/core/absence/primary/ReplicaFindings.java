@@ -222,10 +222,13 @@ final class ReplicaFindings {
     if (why.equals(AWAITS_PRIMARY)) {
       return "If this lasts, read the error of onStandbyChange in the primary's log.";
     }
-    return replica.takeover().checksStandby()
-        ? "Make its application a standby of the present primary, so that all its checks pass."
-        : "Once its application is a standby that has caught up, run `starling rejoin %s` on %s. A check with `when: standby` does that by itself. If the hosts have no data of their own, set `replicated: false`."
-            .formatted(service, node);
+    if (replica.takeover().checksStandby()) {
+      return "Make its application a standby of the present primary, so that all its checks pass.";
+    }
+    return ("Once its application is a standby that has caught up, run `starling rejoin %s` on %s."
+            + " A check with `when: standby` does that by itself. If the hosts have no data of"
+            + " their own, set `replicated: false`.")
+        .formatted(service, node);
   }
 
   void diskFails() {

@@ -106,7 +106,8 @@ class PrimaryCheckerTest {
 
   static Stream<Arguments> rules() {
     return Stream.of(
-        Arguments.of(Rule.MEMORY, PAIR.only(POWER_CUT), "missed a promotion"),
+        // A host that forgets its terms is unfit, so the first harm is that no host is promoted.
+        Arguments.of(Rule.MEMORY, PAIR.only(POWER_CUT), "no single primary"),
         Arguments.of(Rule.PROOF, PAIR.only(HANG), "two writers"),
         Arguments.of(Rule.TIE, PAIR.only(SPLIT, ISOLATED_PORTS), "two writers"),
         Arguments.of(Rule.STAY, PAIR.only(POWER_CUT, WITNESS_DIES), "has no rival"),
