@@ -8,6 +8,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -81,6 +82,12 @@ class KeyChaosIT extends ChaosCase {
     Watch watch = Watch.start(lab);
     restartWith(stranger, List.of(SpeakerFiles.newKey()));
     try {
+      // The stranger's time to be heard begins when it runs, which is late on a busy machine.
+      Patience.await(
+          "the start of " + stranger,
+          Duration.ofSeconds(30),
+          () -> lab.status(stranger).isPresent(),
+          () -> "no status");
       Patience.pause(4_000);
       assertThat(lab.status(stranger).orElseThrow().members()).containsExactly(stranger);
       watch.oneOwner().nothingLost().onlyFrom(owner);
