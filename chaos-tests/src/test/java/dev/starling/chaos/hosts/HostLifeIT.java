@@ -90,7 +90,7 @@ class HostLifeIT {
   void theBaselineServes() throws IOException {
     for (SystemdHost host : hosts()) {
       host.run("dpkg --install /mnt/baseline.deb");
-      host.run(SAVE, settings().replaceAll(".*probePorts.*\n", ""));
+      host.run(SAVE, settings().replaceAll(".*(probePorts|replicated).*\n", ""));
       host.run("umask 077; echo the-key-of-this-pair-of-hosts >/etc/starling/key");
       host.run("systemctl enable --now starling");
     }
