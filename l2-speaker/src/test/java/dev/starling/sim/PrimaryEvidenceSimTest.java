@@ -126,14 +126,16 @@ class PrimaryEvidenceSimTest {
           run.setFence(fenced::add);
           run.first().releaseFails = true;
           run.play("db FIRST for 9s");
-          for (int left = 5_000; left > 0 && fenced.isEmpty(); left--) {
+          // A fence command succeeds only once the host is off, so the power goes while it runs.
+          String start = " fences " + run.first().name;
+          for (int left = 50; left > 0 && !run.player().cluster.story().contains(start); left--) {
             assertThat(run.writable()).containsExactly(run.first());
-            run.pass(1);
+            run.pass(100);
           }
           run.first().writable = false;
           run.first().releaseFails = false;
           run.play(losesPower ? "power FIRST for 9s" : "");
-          run.pass(1_000);
+          run.pass(1_800);
           assertThat(fenced).containsExactly(run.first().name);
           run.expectSuccessor();
           run.player().hosts.stream()
