@@ -331,12 +331,9 @@ public final class ClaimRules implements ElectionPart {
     return segment;
   }
 
-  /**
-   * Whether the election may name owners that do not serve: this speaker was cut off recently, or
-   * the winners leave IPs free for a stalled or restarting node.
-   */
+  /** Whether this speaker was cut off recently, so that the winners may leave IPs free too. */
   boolean mayPeersDefer() {
-    return reservations.all().stream().anyMatch(it -> it.reason().bindsPeers());
+    return reservations.hasReconnected();
   }
 
   SortedMap<String, NodeFacts> expectedFacts(ElectionInputs inputs) {

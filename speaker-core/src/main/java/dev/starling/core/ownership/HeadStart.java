@@ -229,7 +229,7 @@ public final class HeadStart {
   public void outsiderHeard(String node, boolean quorum, long nowNanos) {
     boolean awaited =
         tenures.reservations.hasReconnected()
-            || tenures.reservations.has(node::equals, Reason.ABSENT, Reason.STALLED);
+            || tenures.reservations.has(node::equals, Reason.ABSENT);
     if (nodes.of(node).recordHello(nowNanos) && (!quorum || awaited)) {
       tenures.apply(new Evidence.SpeakerAlive(node, nowNanos));
     }

@@ -10,13 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The claim rule that leaves an IP free for a node that may return for it.
  *
- * <p>Suppose that n2 wins an IP only because its owner n1 is briefly away: n1 stalls, restarts or
+ * <p>Suppose that n2 wins an IP only because its owner n1 is briefly away: n1 starts or
  * settles after a merge, or n2 itself was cut off. Other parts then make a {@link Reservation} for
  * n1. This rule decides which IPs each kind of reservation covers, and keeps this node from gaining
  * those. Without it, the IP would move to n2 although n1 never failed, and its connections would
- * break. The rule takes no IP from a node that has it, and each reservation ends by itself. Without
- * this rule, a standby replaces a fit owner in the scripts {@code standby-returns-in-a-restart} and
- * {@code hidden-primary-stalls}, among others.
+ * break. The rule takes no IP from a node that has it, and each reservation ends by itself. See {@code LastOwnerSimTest}.
  *
  * @param pastHeadStart the IPs for which this speaker has reconnected long enough ago
  */
@@ -56,15 +54,6 @@ record LastOwners(Set<Reservation> reservations, Set<ServiceIp> pastHeadStart)
     return switch (reservation.reason()) {
       case RECONNECTED -> away && !pastHeadStart.contains(ip);
       case ABSENT -> away && (last == null || peer.equals(last));
-      case HIDDEN -> away && peer.equals(last);
-      case STALLED -> away && reservation.ips().contains(ip);
-      // A speaker that has started after a crash knows no last owner.
-      case RESTARTING ->
-          eligible
-              && (peer.equals(last)
-                  || (!table.ledger.isCertain(ip)
-                      && reservations.contains(Reason.STARTING.of(peer))
-                      && (reservation.ips().contains(ip) || ranking.precedes(peer, round.node()))));
       // If the peer was the last owner, its grace has ended.
       case STARTING ->
           eligible && !peer.equals(last) && !wasOwn && table.standings().isHeldBy(peer, ip);
@@ -79,14 +68,8 @@ record LastOwners(Set<Reservation> reservations, Set<ServiceIp> pastHeadStart)
   /* A returning peer may lack this IP in its file, and own the rest of its `together` service. */
   private boolean coversCompanion(Reservation reservation, Proposal proposal) {
     OwnerTable table = proposal.round.table();
-    boolean mayLack =
-        switch (reservation.reason()) {
-          case RESETTLING, ARRIVING -> table.isRefused(proposal.ip());
-          case RESTARTING -> true;
-          case HIDDEN, STALLED -> table.ledger.lastOwner(proposal.ip()) == null;
-          default -> false;
-        };
-    return mayLack
+    return (reservation.reason() == Reason.RESETTLING || reservation.reason() == Reason.ARRIVING)
+        && table.isRefused(proposal.ip())
         && table.standings().together(proposal.ip()).stream()
             .map(ip -> table.rankings().get(ip))
             .anyMatch(other -> other != null && covers(reservation, proposal.round, other));

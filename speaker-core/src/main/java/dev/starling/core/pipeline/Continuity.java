@@ -42,7 +42,6 @@ final class Continuity implements ElectionPart, FieldSource {
   private final QuorumTracker quorums;
   private final Placement placement;
   private final OwnershipReconciler ownership;
-  private final StallGrace stalls;
   private final StepContext step;
   private final LocalNode local;
   private final LinkTable links;
@@ -60,7 +59,6 @@ final class Continuity implements ElectionPart, FieldSource {
       QuorumTracker quorums,
       Placement placement,
       OwnershipReconciler ownership,
-      StallGrace stalls,
       MergeCarryOver carryOver) {
     this.step = step;
     this.local = local;
@@ -68,7 +66,6 @@ final class Continuity implements ElectionPart, FieldSource {
     this.quorums = quorums;
     this.placement = placement;
     this.ownership = ownership;
-    this.stalls = stalls;
     headStart = new HeadStart(step, local.members(), nodes, ownership.table().tenures);
     this.carryOver = carryOver;
     probe = new SilentOwnerProbe(step.node(), ownership.table(), links);
@@ -98,7 +95,6 @@ final class Continuity implements ElectionPart, FieldSource {
     ViewChange change = step.viewChange();
     settlesAfterMerge = view.isMerge();
     carryOver.begin(change.carriesOver() ? ownership.owned() : Set.of(), nowNanos);
-    stalls.reserveForEvicted(view, nowNanos);
     forgetUnclaimed(change, nowNanos);
     headStart.viewInstalled(view, quorums.isQuorum(view), nowNanos);
   }

@@ -8,7 +8,7 @@ import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.absence.stall.StallGrace;
 import dev.starling.core.announce.address.HostAddresses;
 import dev.starling.core.announce.bgp.BgpAdvertiser;
-import dev.starling.core.announce.l2.HiddenOwners;
+import dev.starling.core.announce.l2.OutsideClaims;
 import dev.starling.core.announce.l2.L2Advertiser;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.announce.provider.ProviderRoutes;
@@ -103,21 +103,13 @@ final class Parts {
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
     nodes = new NodeRecords(members, step.crashHints(), linkChecks::addressesOf);
-    var hidden = new HiddenOwners(step, local, table, nodes);
-    l2 = new L2Advertiser(step, members, table, links, hidden, seed);
+    l2 = new L2Advertiser(step, members, table, links, nodes, seed);
     bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers, peers);
     stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes);
-    var proxies =
-        new ProxyAdvertiser(
-            step,
-            restarts,
-            links,
-            guard,
-            () -> List.of(stalls.proxiedIps(), l2.proxiedIps()),
-            stalls::stalledNodes);
+    var proxies = new ProxyAdvertiser(step, restarts, links, guard, stalls::proxiedIps, stalls::stalledNodes);
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
     primaries = new Primaries(step, local, surroundings());
     delays = new TakeoverDelays(step, members, table);
@@ -126,7 +118,7 @@ final class Parts {
         new OwnershipReconciler(
             step, local, table, placement, rules, carryOver, proxies, failovers);
     continuity =
-        new Continuity(step, local, nodes, links, quorums, placement, ownership, stalls, carryOver);
+        new Continuity(step, local, nodes, links, quorums, placement, ownership, carryOver);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
     stale = new StalePlans(node, members, local.exchange(), ownership);
     probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
@@ -141,7 +133,7 @@ final class Parts {
     candidacy = newCandidacy();
     handover = new Handover(local, restarts, table, this::keepers, primaries);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
-    all = inOrder(rules, proxies, hidden);
+    all = inOrder(rules, proxies);
     electionParts = ofType(ElectionPart.class);
     fieldSources = ofType(FieldSource.class);
     advertisers = ofType(Advertiser.class);
@@ -154,7 +146,7 @@ final class Parts {
    * Lists the parts. Each part sees this step's results of the parts before it, and the previous
    * step's results of those after it.
    */
-  private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies, HiddenOwners hidden) {
+  private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies) {
     return List.of(
         new Recorder(step, local.members(), quorums, restarts, stalls),
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
@@ -182,7 +174,7 @@ final class Parts {
         delays,
         // What this node answers, announces and asks of its kernel.
         stalls,
-        hidden,
+        new OutsideClaims(local.members(), table, nodes),
         l2,
         proxies,
         bgp,

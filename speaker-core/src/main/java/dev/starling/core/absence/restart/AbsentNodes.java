@@ -7,7 +7,7 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.cluster.nodes.InGrace;
 import dev.starling.core.cluster.nodes.NodeRecords;
-import dev.starling.core.cluster.nodes.Restart;
+import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.CrashHints;
 import dev.starling.core.step.StepEffects;
@@ -39,14 +39,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A grace that lasts too long sends clients to a host that does not serve. So it ends when n1's
  * next speaker has settled or drains, when n1's host stops answering or serving, and when the time
  * is up. It also ends in a merge with nodes that do not know of it, because those may have claimed
- * the IPs; {@link MissedRestarts} then takes over. {@code RestartSimTest} has a case for most of
- * these.
+ * the IPs. {@code RestartSimTest} has a case for most of these.
  */
 final class AbsentNodes {
 
   private final MemberTable members;
   private final PeerField<RestartField> peers;
-  private final MissedRestarts missed;
   private final OwnerTable owners;
   private final CrashHints crashHints;
   private final NodeRecords nodes;
@@ -56,12 +54,10 @@ final class AbsentNodes {
       MemberTable members,
       NodeRecords nodes,
       PeerField<RestartField> peers,
-      MissedRestarts missed,
       OwnerTable owners,
       CrashHints crashHints) {
     this.crashHints = crashHints;
     this.owners = owners;
-    this.missed = missed;
     this.members = members;
     this.nodes = nodes;
     this.peers = peers;
@@ -73,7 +69,7 @@ final class AbsentNodes {
   }
 
   @Nullable InGrace get(String node) {
-    return nodes.restart(node) instanceof InGrace grace ? grace : null;
+    return nodes.grace(node);
   }
 
   List<InGrace> all() {
@@ -114,37 +110,17 @@ final class AbsentNodes {
     Set<MemberId> peersAtDeparture = Set.copyOf(next.members());
     for (MemberId member : before.others()) {
       String node = members.nodeOf(member);
-      if (node == null) {
-        continue;
-      }
-      boolean restarted = hasRestarted(member, node, next, nowNanos);
-      if (restarted && !before.hasFields(member)) {
-        missed.crashed(node, member, nowNanos);
-      }
-      // A merge may discard a member's description, and with it the length of its grace.
-      boolean stays = peersAtDeparture.contains(member) && members.hasFields(member);
-      if ((!restarted && stays) || !isGranted(before, member, node)) {
+      if (node == null
+          || !known
+          || !hasRestarted(member, node, next, nowNanos)
+          || !isGranted(before, member, node)) {
         continue;
       }
       var departure = departure(before, member, addresses.apply(node), held.apply(node));
-      if (!restarted) {
-        missed.left(departure, nowNanos);
-        continue;
-      }
-      if (!known) {
-        missed.interrupted(new InGrace(departure, peersAtDeparture, nowNanos), nowNanos);
-        continue;
-      }
       var absent = new InGrace(departure, peersAtDeparture, nowNanos);
       absent.moved.addAll(owners.unclaimedBy(node, nowNanos));
       begin(absent, nowNanos, out);
     }
-  }
-
-  /** Begins again the graces that a merge had interrupted; see {@link MissedRestarts#resume}. */
-  void resume(
-      Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos, StepEffects out) {
-    missed.resume(addresses).forEach(each -> begin(each, nowNanos, out));
   }
 
   /** Finds the hosts that left while this node had no link. */
@@ -158,17 +134,17 @@ final class AbsentNodes {
   }
 
   private void begin(InGrace absent, long nowNanos, StepEffects out) {
-    Restart.Departure left = absent.departure();
+    Departure left = absent.departure();
     absent.declarations.start(nowNanos);
     if (all().size() < RestartField.ABSENT_MAX && get(left.node()) == null) {
-      nodes.setRestart(left.node(), absent);
+      nodes.setGrace(left.node(), absent);
       revision++;
       int millis = (int) Instants.millisBetween(nowNanos, absent.endNanos);
       out.note(new Note.GraceBegan(left.node(), left.planned(), millis));
     }
   }
 
-  private Restart.Departure departure(
+  private Departure departure(
       MemberTable table,
       MemberId member,
       SortedMap<String, ServiceIp> addresses,
@@ -176,7 +152,7 @@ final class AbsentNodes {
     String node = table.nameOf(member);
     RestartField field = peers.of(node);
     var macs = table.macsByNode().getOrDefault(node, Collections.emptySortedSet());
-    return new Restart.Departure(
+    return new Departure(
         node, member, field.restarting(), field.graceMillis(), macs, addresses, held);
   }
 
@@ -207,7 +183,7 @@ final class AbsentNodes {
               Instants.millisBetween(nowNanos, peer.endNanos()), 0, RestartField.GRACE_MILLIS_MAX);
       if (millis > 0 && all().size() < RestartField.ABSENT_MAX) {
         var departure =
-            new Restart.Departure(
+            new Departure(
                 peer.node(),
                 MemberId.of(peer.node(), 0),
                 /* planned= */ true,
@@ -215,7 +191,7 @@ final class AbsentNodes {
                 peer.macs(),
                 peer.addresses(),
                 peer.owned());
-        nodes.setRestart(peer.node(), InGrace.restored(departure, nowNanos));
+        nodes.setGrace(peer.node(), InGrace.restored(departure, nowNanos));
       }
     }
   }
@@ -253,8 +229,7 @@ final class AbsentNodes {
     // A speaker that resumes after its eviction still lists the members of the other group.
     List<MemberId> elsewhere =
         members.previous().unconfirmed().stream().filter(it -> !isNewSpeaker(it)).toList();
-    interrupt(
-        each -> !each.restored && !each.peersAtDeparture.containsAll(arrivals), nowNanos, out);
+    end(each -> !each.restored && !each.peersAtDeparture.containsAll(arrivals), Grace.End.MERGED, out);
     for (InGrace each : all()) {
       each.rejoined.addAll(each.restored ? List.of() : arrivals);
       each.rejoined.addAll(each.restored ? List.of() : elsewhere);
@@ -342,22 +317,16 @@ final class AbsentNodes {
     end(each -> each.probes.isDead(), Grace.End.HOST_SILENT, out);
     for (InGrace each : all()) {
       if (each.declarations.endIfDue(anyStalled || isDeclarationOwed(each), nowNanos)) {
-        interrupt(it -> it.equals(each) && isDisputed(each), nowNanos, out);
+        end(it -> it.equals(each) && isDisputed(each), Grace.End.MERGED, out);
         each.rejoined.clear();
         revision++;
       }
     }
   }
 
-  private void interrupt(Predicate<InGrace> over, long nowNanos, StepEffects out) {
-    List<InGrace> interrupted = all().stream().filter(over).toList();
-    end(interrupted::contains, Grace.End.MERGED, out);
-    interrupted.forEach(each -> missed.interrupted(each, nowNanos));
-  }
-
   private void end(Predicate<InGrace> over, Grace.End why, StepEffects out) {
     for (InGrace each : all().stream().filter(over).toList()) {
-      nodes.setRestart(each.node(), Restart.NONE);
+      nodes.setGrace(each.node(), null);
       revision++;
       if (!each.restored || !each.proxies().isEmpty()) {
         out.note(new Note.GraceEnded(each.node(), why, each.proxies().size()));

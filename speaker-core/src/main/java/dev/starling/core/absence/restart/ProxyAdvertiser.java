@@ -58,8 +58,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final UniqueGuard guard;
   private final HandBack handBack = new HandBack();
 
-  /** The answers for stalled peers in and outside the view, which share the table of each link. */
-  private final Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled;
+  /** The answers for stalled peers, which share the table of each link. */
+  private final Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled;
 
   private final Supplier<Set<String>> stalledNodes;
   private Set<String> silentProxies = Set.of();
@@ -72,7 +72,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
 
   private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
   private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
-  private List<Map<String, Map<ServiceIp, MacAddress>>> lastStalled = List.of();
+  private Map<String, Map<ServiceIp, MacAddress>> lastStalled = Map.of();
   private Map<ServiceIp, Assignment.Proxy> lastProxies = Map.of();
   private long election;
   private long revision;
@@ -85,7 +85,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       RestartGrace grace,
       LinkTable links,
       UniqueGuard guard,
-      Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled,
+      Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled,
       Supplier<Set<String>> stalledNodes) {
     this.stalledNodes = stalledNodes;
     this.stalled = stalled;
@@ -308,9 +308,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
 
   private void publish(StepEffects out) {
     SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
-    for (var answers : stalled.get()) {
-      answers.forEach((link, ips) -> next.computeIfAbsent(link, _ -> new TreeMap<>()).putAll(ips));
-    }
+    stalled.get().forEach((link, ips) -> next.put(link, new TreeMap<>(ips)));
     handBack.addTo(next);
     for (InGrace each : grace.absent.all()) {
       each.answered = new HashSet<>();

@@ -19,26 +19,23 @@ import java.util.TreeMap;
  * to answer in n1's name. When n1's next speaker joins, n2's field tells it which IPs were kept for
  * it. Without the field a planned restart would look like a stop, and the IPs would move.
  *
- * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting, 2 resuming),
+ * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting; 2 is reserved),
  * the number of absent nodes (1 byte), and for each the hash of its name (8 bytes) and a list of
  * IPs.
  *
  * @param graceMillis how long the peers are to answer for this member's IPs; 0 is off
  * @param restarting whether the member is about to leave for a restart
- * @param resuming whether its restart file lists IPs, and it has not settled
  * @param absent the nodes whose grace this member honours, each with the IPs that it held until a
  *     failback and those whose proxy this member is, so that its next speaker can resume them
  */
 record RestartField(
     int graceMillis,
     boolean restarting,
-    boolean resuming,
     SortedMap<Long, List<ServiceIp>> absent) {
   static final RestartField NONE =
       new RestartField(
           /* graceMillis= */ 0,
           /* restarting= */ false,
-          /* resuming= */ false,
           Collections.emptySortedMap());
 
   /** An address must not live longer than 300 s, or it looks like the operator's. */
@@ -55,7 +52,7 @@ record RestartField(
   List<Byte> encode(int room) {
     ByteBuffer out =
         ByteBuffer.allocate(Math.max(room, HEAD_BYTES + absent.size() * ENTRY_BYTES_MIN));
-    int flags = (restarting ? 1 : 0) | (resuming ? 2 : 0);
+    int flags = restarting ? 1 : 0;
     out.putInt(graceMillis).put((byte) flags).put((byte) absent.size());
     int left = absent.size();
     for (Map.Entry<Long, List<ServiceIp>> entry : absent.entrySet()) {
@@ -82,6 +79,6 @@ record RestartField(
     for (int i = 0; i < count; i++) {
       absent.put(in.getLong(), IpListCodec.read(in));
     }
-    return new RestartField(graceMillis, (flags & 1) != 0, (flags & 2) != 0, absent);
+    return new RestartField(graceMillis, (flags & 1) != 0, absent);
   }
 }

@@ -10,7 +10,7 @@ import dev.starling.core.cluster.nodes.HostMonitor;
 import dev.starling.core.cluster.nodes.InGrace;
 import dev.starling.core.cluster.nodes.KernelProbes;
 import dev.starling.core.cluster.nodes.NodeRecords;
-import dev.starling.core.cluster.nodes.Restart;
+import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.linkcheck.Reach;
@@ -57,8 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link OwnRestart}: the old speaker declares its restart and leaves, or it crashes.
  *   <li>{@link AbsentNodes}: each peer begins a grace, and ends it if the host dies, the time is
- *       up, or {@link GraceServiceProbes} finds its ports silent. {@link MissedRestarts} covers the
- *       peers that were cut off.
+ *       up, or {@link GraceServiceProbes} finds its ports silent.
  *   <li>{@code Ballot.Retention}: the election leaves each IP with the absent node if the {@link
  *       ProxyAdvertiser} names a proxy for it.
  *   <li>{@link Resumption}: the new speaker learns its IPs, while {@link StartWaits} delays its
@@ -81,7 +80,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
   private final StartWaits waits;
   private final PeerField<RestartField> peers =
       new PeerField<>(FieldCodec.RESTART, RestartField::parse, RestartField.NONE);
-  private final MissedRestarts missed;
   final AbsentNodes absent;
 
   private final int missLimit;
@@ -127,14 +125,12 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     own = new OwnRestart(members, self.drain());
     resumption = new Resumption(step, self, table, placement);
     waits = new StartWaits(step, self, peers, placement, own, resumption);
-    missed = new MissedRestarts(members, nodes, peers, table);
-    absent = new AbsentNodes(members, nodes, peers, missed, table, step.crashHints());
+    absent = new AbsentNodes(members, nodes, peers, table, step.crashHints());
     missLimit = HostMonitor.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
   }
 
   @Override
   public void subscribe(Subscriptions on) {
-    missed.subscribe(on);
     on.change(Event.RestartConfigured.class, (it, _, _) -> own.configure(it.graceNanos()));
     on.change(Event.RestartRequested.class, (_, now, _) -> own.request(now));
     on.change(Event.Restored.class, (it, now, _) -> restore(it.state(), now));
@@ -183,7 +179,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
 
   @Override
   public boolean isSteady(long nowNanos) {
-    return missed.isIdle() && absent.all().stream().noneMatch(it -> it.probes.isInDoubt());
+    return absent.all().stream().noneMatch(it -> it.probes.isInDoubt());
   }
 
   /**
@@ -235,9 +231,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     resumption.update();
     boolean settled = self.own().effective().settled();
     absent.endUnconfirmed(settled, out);
-    if (settled) {
-      absent.resume(linkChecks::addressesOf, nowNanos, out);
-    }
     absent.locate(linkChecks::addressesOf);
     absent.update(
         each ->
@@ -253,13 +246,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
         out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
     absent.all().forEach(each -> honoured.put(each.departure().member().node(), each.declared()));
-    missed.update(nowNanos);
-    missed.declared().entrySet().stream()
-        .limit(RestartField.ABSENT_MAX - honoured.size())
-        .forEach(each -> honoured.put(each.getKey(), each.getValue()));
-    RestartState restored = resumption.stored();
-    boolean hadIps = restored != null && !restored.owned().isEmpty();
-    wanted = new RestartField(own.graceMillis(), own.isRestarting(), hadIps, honoured);
+    wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
     waits.update(honoured.keySet(), nowNanos);
   }
 
@@ -281,7 +268,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     Map<String, List<ServiceIp>> owned = table.lastOwned();
     List<RestartState.Peer> others = new ArrayList<>();
     for (InGrace each : absent.possible(linkChecks::addressesOf, nowNanos)) {
-      Restart.Departure peer = each.departure();
+      Departure peer = each.departure();
       others.add(
           new RestartState.Peer(
               peer.node(),
@@ -381,10 +368,10 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     absent.stoppedServing(member -> member.node() == MemberId.hash(node), out);
   }
 
-  /** Whether the node is within the grace of a planned restart, or the wait that replaces it. */
+  /** Whether the node is within the grace of a planned restart. */
   public boolean isAwaited(String node) {
     InGrace known = absent.get(node);
-    return known == null ? missed.isAwaited(node) : known.departure().planned();
+    return known != null && known.departure().planned();
   }
 
   /** Whether this speaker is to end now, and to leave its addresses and routes in place. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * What this speaker knows of one member whose heartbeats have stopped. {@link StallGrace} creates
- * it at the first late heartbeat; {@link ServingPeers} may keep it past the member's eviction.
+ * it at the first late heartbeat; {@link ServingPeers} may keep it briefly past the stall's end.
  *
  * <p>If n1's speaker is silent while its host answers, n1 keeps its IPs for the <i>stall grace</i>,
  * and n2 answers ARP in its name. For that n2 must know which IPs n1 really serves, which MAC
@@ -32,15 +32,6 @@ final class SilentPeer {
     REVOKED,
     /** Revoked too: it runs, and is silent only because it has evicted this speaker. */
     IN_OTHER_VIEW
-  }
-
-  /** How the silence has ended, while {@link ServingPeers} goes on answering for it. */
-  enum Outcome {
-    OPEN,
-    /** Its speaker runs again, and {@link #lastAnswered} is set. */
-    RESUMED,
-    /** It has left the view, and its IPs are reserved. */
-    EVICTED
   }
 
   final MemberId member;
@@ -62,7 +53,9 @@ final class SilentPeer {
   boolean stalled;
 
   Grace grace = Grace.RUNNING;
-  Outcome outcome = Outcome.OPEN;
+
+  /** Whether its speaker runs again, while {@link ServingPeers} goes on answering for it. */
+  boolean resumed;
 
   /** The IPs for which this speaker was a proxy when it resumed. */
   final Set<ServiceIp> lastAnswered = new HashSet<>();
@@ -113,7 +106,7 @@ final class SilentPeer {
   /** Returns a new set of the IPs that its host serves. */
   Set<ServiceIp> servedIps() {
     Set<ServiceIp> ips =
-        new HashSet<>(outcome == Outcome.RESUMED ? lastAnswered : knownOwners.keySet());
+        new HashSet<>(resumed ? lastAnswered : knownOwners.keySet());
     ips.removeIf(ip -> !node.equals(knownOwners.get(ip)) || unclaimed.contains(ip));
     return ips;
   }
@@ -136,7 +129,7 @@ final class SilentPeer {
   }
 
   /** Whether a link has missed so many probes that other observers may find it silent already. */
-  boolean hasFailingLink(int misses) {
+  private boolean hasFailingLink(int misses) {
     return monitors.entrySet().stream()
         .anyMatch(
             on -> servedLinks.contains(on.getKey()) && on.getValue().unanswered() > misses / 2);

@@ -72,7 +72,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   private final OwnerHistory history;
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
 
-  private final ServingPeers serving;
+  private final ServingPeers serving = new ServingPeers();
   private final EvictionSigns eviction;
   private final StallTerms terms;
   private final StallProxies proxies;
@@ -98,7 +98,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
 
     this.table = table;
     this.guard = guard;
-    serving = new ServingPeers(table);
     eviction = new EvictionSigns(step, members, table, silent);
     terms = new StallTerms(step, members, linkChecks, guard);
     proxies = new StallProxies(step, members, table, links, restarts, terms, silent, serving);
@@ -139,11 +138,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
         && silent.values().stream().noneMatch(peer -> peer.stalled);
   }
 
-  /** Reserves the IPs of the stalled peers that the view evicts early; see {@link ServingPeers}. */
-  public void reserveForEvicted(View view, long nowNanos) {
-    serving.viewInstalled(view, terms.uniqueRoutes(), missLimit(), nowNanos);
-  }
-
   private int missLimit() {
     return HostMonitor.missesWithin(step.leaseNanos(), step.probeGapNanos());
   }
@@ -158,6 +152,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     on.change(
         Event.ViewInstalled.class,
         (it, _, _) -> {
+          serving.viewInstalled(it.view());
           if (it.view().isMerge()) {
             eviction.merged();
           }

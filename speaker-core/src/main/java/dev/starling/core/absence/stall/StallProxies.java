@@ -4,7 +4,6 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Description;
 import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.absence.stall.SilentPeer.Grace;
-import dev.starling.core.absence.stall.SilentPeer.Outcome;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.ownership.Assignment;
@@ -118,7 +117,7 @@ final class StallProxies {
         }
       }
       serving.all().stream()
-          .filter(peer -> peer.grace != Grace.RUNNING || peer.outcome != Outcome.OPEN)
+          .filter(peer -> peer.grace != Grace.RUNNING || peer.resumed)
           .forEach(peer -> proxyAsSuccessor(peer, next, now.facts()));
     }
   }
@@ -185,7 +184,7 @@ final class StallProxies {
           && !terms.uniqueRoutes().contains(ip)
           && table
               .owners()
-              .getOrDefault(ip, peer.outcome == Outcome.RESUMED ? "" : peer.node)
+              .getOrDefault(ip, peer.resumed ? "" : peer.node)
               .equals(peer.node)
           && node.equals(ranking.successor(peer.node, facts))) {
         proxyOnLinks(peer, ranking, now, !ranking.service().unique() || now.proxiesUnique);

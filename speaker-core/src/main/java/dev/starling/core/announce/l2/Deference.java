@@ -1,5 +1,6 @@
 package dev.starling.core.announce.l2;
 
+import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Plan;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deference {
   private final MemberTable members;
-  private final HiddenOwners peers;
+  private final NodeRecords peers;
   private Set<MacAddress> macs = Set.of();
   private long membersRevision = -1;
   private Set<InetAddress> speakers = Set.of();
@@ -36,7 +37,7 @@ final class Deference {
   private boolean stale;
   private final Set<ServiceIp> unannounced = new HashSet<>();
 
-  Deference(MemberTable members, HiddenOwners peers) {
+  Deference(MemberTable members, NodeRecords peers) {
     this.peers = peers;
     this.members = members;
   }
@@ -99,7 +100,7 @@ final class Deference {
   void update(SortedSet<ServiceIp> ips, StepEffects out) {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
-      macs = peers.peerMacs();
+      macs = peers.macs();
       stale = true;
     }
     if (ips.isEmpty() ? current.ips().isEmpty() : ips == current.ips() && !stale) {

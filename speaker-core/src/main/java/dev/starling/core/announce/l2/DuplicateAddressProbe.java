@@ -90,7 +90,6 @@ public final class DuplicateAddressProbe {
   private final NavigableSet<DuplicateProbeState> scheduled = new TreeSet<>();
   private final DuplicateProbeQueue waiting = new DuplicateProbeQueue();
   private List<ServiceIp> repeated = new ArrayList<>();
-  private final List<ServiceIp> silent = new ArrayList<>();
   private final SplittableRandom jitter;
   private final ListeningClock clock;
   private final long gapNanos;
@@ -144,12 +143,6 @@ public final class DuplicateAddressProbe {
       return null;
     }
     return check.phase == Phase.ELSEWHERE ? Silence.ANSWERED_ELSEWHERE : Silence.ASKING;
-  }
-
-  /** Whether the IP was probed, and no host answers for it. */
-  boolean isUnanswered(ServiceIp ip) {
-    DuplicateProbeState check = checks.get(ip);
-    return check != null && check.isClear();
   }
 
   /** Returns the MAC address of the host whose answers keep this speaker from an IP, or null. */
@@ -400,13 +393,6 @@ public final class DuplicateAddressProbe {
     }
   }
 
-  /** Returns the IPs whose wait for a second round has begun since the last call. */
-  List<ServiceIp> pollSilent() {
-    List<ServiceIp> ips = List.copyOf(silent);
-    silent.clear();
-    return ips;
-  }
-
   /** Returns the IPs to probe now, and records their probes as sent. */
   public List<ServiceIp> dueProbes(long nowNanos) {
     List<ServiceIp> probes = repeated;
@@ -470,10 +456,6 @@ public final class DuplicateAddressProbe {
         && check.needsSecondRound
         && check.silentRounds == 0) {
       check.needsSecondRound = false;
-      // On a card, the kernel has answered throughout the owner's grace.
-      if (!onCards.contains(check.ip)) {
-        silent.add(check.ip);
-      }
       at(check, nowNanos + SECOND_ROUND_NANOS);
       return;
     }

@@ -1,5 +1,7 @@
 package dev.starling.core.announce.l2;
 
+import dev.starling.core.cluster.nodes.DescribedHost;
+import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
@@ -63,7 +65,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
   private final PlannedMoves moves = new PlannedMoves();
   private final DrainHandover handover = new DrainHandover();
   private final Deference deference;
-  private final HiddenOwners hidden;
+  private final NodeRecords nodes;
   private final AddressConflicts conflicts;
   private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
@@ -71,7 +73,6 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
   private Set<ServiceIp> withheld = Set.of();
   private Set<ServiceIp> silent = Set.of();
   private Set<String> staleNodes = Set.of();
-  private Map<String, Map<ServiceIp, MacAddress>> proxied = Map.of();
   private boolean draining;
   private boolean lacksWitness;
   private WeakEvidence weak = WeakEvidence.NONE;
@@ -96,9 +97,9 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       MemberTable members,
       OwnerTable table,
       LinkTable links,
-      HiddenOwners hidden,
+      NodeRecords nodes,
       long seed) {
-    this.hidden = hidden;
+    this.nodes = nodes;
     this.step = step;
     this.members = members;
     this.table = table;
@@ -107,7 +108,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     listening = step.listening();
     configuration = new LinkConfiguration(node);
     announcer = new Announcer(seed);
-    deference = new Deference(members, hidden);
+    deference = new Deference(members, nodes);
     conflicts = new AddressConflicts(node, this::isClusterMac);
     probe = new DuplicateAddressProbe(seed, listening, step.probeGapNanos());
     segment = new SegmentCheck(step, links, configuration, probe, deference);
@@ -319,7 +320,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     lastClaim = claim;
     boolean member = members.memberWithMac(claim.mac()) != null;
     probe.answeredBy(
-        claim.ip(), claim.mac(), member, hidden.isByLastOwner(claim), listening.at(nowNanos));
+        claim.ip(), claim.mac(), member, isByLastOwner(claim), listening.at(nowNanos));
     deference.claimedByAnother(claim.ip());
     boolean defers = deference.defers(claim.ip());
     // The larger group may have a quorum, and then it does not yield to a lower MAC address.
@@ -329,6 +330,13 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       probe.standBack(claim.ip());
     }
     return keeps;
+  }
+
+  /** A speaker that has just started knows no last owner, so any host may be that. */
+  private boolean isByLastOwner(Event.ForeignClaim claim) {
+    String last = table.ledger.lastOwner(claim.ip());
+    DescribedHost host = nodes.host(last);
+    return last == null || (host != null && host.hasMac(claim.mac()));
   }
 
   private void defend(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
@@ -359,8 +367,6 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     follow(now.solitude().weak(), nowNanos);
     segment.prepare(now, nowNanos);
     disputedInLapse |= segment.isRequired() && !step.hasLease();
-    probe.pollSilent().forEach(ip -> hidden.fellSilent(ip, nowNanos));
-    hidden.update(segment.isRequired(), nowNanos, out);
     draining = now.draining();
     lacksWitness = now.solitude().lacksWitness();
     // Keep answering for a moved IP only if no probes are needed. Without a quorum the next owner
@@ -407,9 +413,6 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       }
     }
     defer(nowNanos, out);
-    if (hidden.pollNewReply() || next.election() != assignment.election()) {
-      proxied = proxiesOfHiddenOwners();
-    }
     if (next.election() != assignment.election()) {
       assignment = next;
       moves.elected(
@@ -449,30 +452,6 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     // instead, and this speaker yields to any reply.
     boolean undisputed = step.hasLease() && !draining && !segment.isRequired();
     conflicts.update(announcer.answers(), undisputed, nowNanos, out);
-  }
-
-  /** Returns, by link, the MAC addresses of hidden owners for which this speaker answers. */
-  public Map<String, Map<ServiceIp, MacAddress>> proxiedIps() {
-    return proxied;
-  }
-
-  private Map<String, Map<ServiceIp, MacAddress>> proxiesOfHiddenOwners() {
-    Map<String, Map<ServiceIp, MacAddress>> answers = new TreeMap<>();
-    for (ServiceIp ip : table.reserved().keySet()) {
-      ServicePlan service = table.serviceOf(ip);
-      if (service == null || service.isDelivered() || !probe.isUnanswered(ip)) {
-        continue;
-      }
-      Map<String, MacAddress> macs = hidden.proxyMacs(ip);
-      configuration.linksOf(ip, service).stream()
-          .flatMap(
-              name ->
-                  segment.usableLinks().getOrDefault(name, Collections.emptySortedSet()).stream())
-          .filter(macs::containsKey)
-          .forEach(
-              link -> answers.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, macs.get(link)));
-    }
-    return answers;
   }
 
   private void defer(long nowNanos, StepEffects out) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * count as failed, and each restart would move its IPs and break their connections. See {@code
  * RestartSimTest}.
  */
-public final class InGrace implements Restart {
+public final class InGrace {
   private Departure departure;
   public final long endNanos;
 

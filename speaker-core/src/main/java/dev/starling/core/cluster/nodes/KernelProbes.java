@@ -44,7 +44,7 @@ public final class KernelProbes {
   /**
    * Probes on exactly these links from now on, or by ICMP echo if there is none and {@code routed}.
    */
-  public void use(Restart.Departure host, Set<String> names, boolean routed, long nowNanos) {
+  public void use(Departure host, Set<String> names, boolean routed, long nowNanos) {
     links.keySet().retainAll(names);
     host.addresses()
         .forEach(

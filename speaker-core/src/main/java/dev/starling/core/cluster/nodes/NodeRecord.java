@@ -41,7 +41,7 @@ public final class NodeRecord {
   long heardOutsideNanos = Instants.NEVER;
 
   /** It lasts until the next speaker has settled, so a starting one may be a member meanwhile. */
-  Restart restart = Restart.NONE;
+  @Nullable InGrace grace;
 
   NodeRecord(long hash) {
     this.hash = hash;
@@ -82,7 +82,7 @@ public final class NodeRecord {
   boolean isEmpty() {
     return lastKnown == null
         && speakers.isEmpty()
-        && restart instanceof Restart.None
+        && grace == null
         && absence == Absence.EXPLAINED
         && heardOutsideNanos == Instants.NEVER;
   }

@@ -1,5 +1,6 @@
 package dev.starling.core.cluster.nodes;
 
+import java.util.stream.Collectors;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
@@ -50,7 +51,6 @@ public final class NodeRecords implements Part {
   // Each step reads these parts of the records, so they are listed when they change.
   private List<DescribedHost> hosts = List.of();
   private List<InGrace> graces = List.of();
-  private List<MissedGrace> missedGraces = List.of();
 
   private long membersRevision = -1;
 
@@ -185,23 +185,20 @@ public final class NodeRecords implements Part {
     return record == null ? null : record.lastKnown;
   }
 
-  public Restart restart(String node) {
+  /** Returns the MAC addresses of all those hosts. */
+  public Set<MacAddress> macs() {
+    return hosts.stream().flatMap(it -> it.macs().stream()).collect(Collectors.toSet());
+  }
+
+  /** Returns the node's restart grace, or null if its IPs move as soon as it leaves the view. */
+  public @Nullable InGrace grace(String node) {
     NodeRecord record = byName.get(node);
-    return record == null ? Restart.NONE : record.restart;
+    return record == null ? null : record.grace;
   }
 
-  public void setRestart(String node, Restart restart) {
-    of(node).restart = restart;
-    graces = restarts(InGrace.class);
-    missedGraces = restarts(MissedGrace.class);
-  }
-
-  private <T> List<T> restarts(Class<T> state) {
-    return byName.values().stream()
-        .map(it -> it.restart)
-        .filter(state::isInstance)
-        .map(state::cast)
-        .toList();
+  public void setGrace(String node, @Nullable InGrace grace) {
+    of(node).grace = grace;
+    graces = byName.values().stream().map(it -> it.grace).filter(Objects::nonNull).toList();
   }
 
   /** Returns the running graces by node name. A later change leaves the list as it is. */
@@ -209,8 +206,4 @@ public final class NodeRecords implements Part {
     return graces;
   }
 
-  /** The same for the missed graces. */
-  public List<MissedGrace> missedGraces() {
-    return missedGraces;
-  }
 }

@@ -84,18 +84,6 @@ public sealed interface Evidence {
   /** No quorum, or only a speaker that was stalled, has seen the node fail. */
   record FailureUnproven(String node, long nanos) implements OfReturn {}
 
-  /** The host of a node outside the view answers, and its speaker may stall or restart. */
-  record Hidden(String node, long endNanos) implements OfReturn {}
-
-  /** A view has evicted a node that serves these IPs, before the end of its stall grace. */
-  record EvictedEarly(String node, Set<ServiceIp> ips, long endNanos) implements OfReturn {}
-
-  /** The node's speaker restarts, and not all members honour its grace. */
-  record Restarting(String node, Set<ServiceIp> held, long endNanos) implements OfReturn {}
-
-  /** The restarts that are not reported again end. A {@code starting} speaker is still a member. */
-  record RestartsReviewed(Predicate<String> starting, long nanos) implements OfReturn {}
-
   /** A view has these nodes. A {@code complete} one has all that are expected. */
   record Present(Set<String> nodes, boolean complete) implements OfReturn {}
 

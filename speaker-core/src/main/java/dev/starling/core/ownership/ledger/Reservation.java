@@ -10,22 +10,14 @@ import java.util.Set;
  * n2 has a reservation for n1, it does not claim. That saves a needless move, and costs a short
  * wait if n1 has really failed. The claim rule {@code LastOwners} decides which IPs a reservation
  * covers, and {@code starling why} shows its reason.
- *
- * @param ips what a stalled node has served, or a restarting one has held
  */
-public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
+public record Reservation(Reason reason, String node) {
   /** What this speaker knows of the node. The names appear in the answers to {@code why}. */
   public enum Reason {
     /** This speaker was cut off, so any node outside the view may be alive. The node is empty. */
     RECONNECTED,
     /** It is outside the view, and has shown a sign of life. */
     ABSENT,
-    /** It is outside the view, its speaker is silent, and its host answers. */
-    HIDDEN,
-    /** It was evicted before the end of its stall grace. */
-    STALLED,
-    /** Its speaker restarts, and not all members honour its grace. */
-    RESTARTING,
     /** It has not settled since it joined, and may hold IPs from before a restart. */
     STARTING,
     /** It is a member that settles again, as after a merge, and is no candidate meanwhile. */
@@ -33,22 +25,9 @@ public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
     /** It has only just begun to settle again, and may not have declared its IPs. */
     ARRIVING;
 
-    /**
-     * Whether the peers may leave IPs free for the same reason, so that their wins prove no
-     * service.
-     */
-    public boolean bindsPeers() {
-      return this == RECONNECTED || this == STALLED || this == RESTARTING;
-    }
-
     public Reservation of(String node) {
-      return new Reservation(this, node, Set.of());
+      return new Reservation(this, node);
     }
   }
 
-  /** Leaves out the IPs, which may be thousands, because each step calls it. */
-  @Override
-  public int hashCode() {
-    return node.hashCode() + reason.name().hashCode();
-  }
 }

@@ -46,10 +46,6 @@ public final class Reservations {
     changed(of(reservation.reason()).putIfAbsent(reservation, endNanos) == null);
   }
 
-  void limit(Reason reason, ToLongFunction<String> endNanos) {
-    of(reason).replaceAll((it, end) -> Instants.earlier(end, endNanos.applyAsLong(it.node())));
-  }
-
   void cancel(Predicate<String> nodes, Reason... reasons) {
     for (Reason reason : reasons) {
       changed(of(reason).keySet().removeIf(it -> nodes.test(it.node())));
@@ -69,14 +65,6 @@ public final class Reservations {
 
   public boolean hasReconnected() {
     return !of(Reason.RECONNECTED).isEmpty();
-  }
-
-  public boolean hasHeadStart(String node) {
-    return hasReconnected() || of(Reason.ABSENT).containsKey(Reason.ABSENT.of(node));
-  }
-
-  public boolean isHidden(String node) {
-    return of(Reason.HIDDEN).containsKey(Reason.HIDDEN.of(node));
   }
 
   void expire(long nowNanos) {

@@ -57,18 +57,8 @@ public final class Tenures {
           put(Reason.ABSENT, it.node(), it.nanos() + Delays.REJOIN_NANOS);
       case Evidence.FailureUnproven it ->
           reservations.putIfAbsent(Reason.ABSENT.of(it.node()), it.nanos() + Delays.RESUME_NANOS);
-      case Evidence.Hidden it -> put(Reason.HIDDEN, it.node(), it.endNanos());
-      case Evidence.EvictedEarly it ->
-          reservations.put(new Reservation(Reason.STALLED, it.node(), it.ips()), it.endNanos());
-      case Evidence.Restarting it ->
-          reservations.put(new Reservation(Reason.RESTARTING, it.node(), it.held()), it.endNanos());
-      // A peer may learn that a speaker has settled a moment before this one does.
-      case Evidence.RestartsReviewed it ->
-          reservations.limit(
-              Reason.RESTARTING,
-              node -> it.nanos() + (it.starting().test(node) ? Delays.SKEW_NANOS : 0));
       case Evidence.Present it -> {
-        reservations.cancel(it.nodes()::contains, Reason.ABSENT, Reason.STALLED);
+        reservations.cancel(it.nodes()::contains, Reason.ABSENT);
         reservations.cancel(_ -> it.complete(), Reason.RECONNECTED);
         endSettling(node -> !it.nodes().contains(node));
       }
