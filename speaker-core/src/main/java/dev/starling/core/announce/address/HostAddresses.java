@@ -33,8 +33,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the addresses that belong on the host from the plan, the election, the health and the
- * lease. The kernel removes an address that is not renewed, and only a step renews it.
+ * Decides which service IPs belong on this host as addresses, from the plan, the election, the
+ * health and the lease.
+ *
+ * <p>Suppose that an IP with {@code address: owner} moves from n1 to n2. A kernel drops the packets
+ * for an address that it lacks. So n2 announces the IP only after its kernel has added the address
+ * ({@link KernelWait}), and n1 keeps the address until the clients have followed ({@link
+ * ReleaseGrace}). See {@code AddressSimTest.aDrainLeavesNoMomentWithoutAnAnswerAndAnAddress}.
+ *
+ * <p>An address is <i>wanted</i> while this node serves the IP with its lease, announces its route,
+ * or still gets its traffic after a move. With {@code address: healthy}, a healthy candidate wants
+ * it too. A step renews the wanted addresses each second, so the kernel removes those of a dead or
+ * stalled speaker by itself.
+ *
+ * <p>During the release grace, and while an owner lacks its lease, an address is <i>fading</i>: it
+ * stays, but is neither added nor renewed. A speaker that wakes from a long stall therefore does
+ * not restore an address that a peer may have taken ({@code
+ * AddressSimTest.aSlowOwnerKeepsItsAddressAndAStalledOneDoesNotRestoreIt}).
  */
 public final class HostAddresses implements RoutinePart {
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -60,15 +75,24 @@ public final class HostAddresses implements RoutinePart {
   private final List<AddressCompanion> companions;
   private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
 
+  /** The routed IPs that the plan has dropped. They stay managed until their release grace ends. */
   private final Set<ServiceIp> retired = new HashSet<>();
+
   private Assignment assignment = Assignment.NONE;
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
   private List<BgpStatus.Route> routes = List.of();
   private Effect.@Nullable SetAddresses last;
   private Set<ServiceIp> draining = Set.of();
+
+  /** The IPs that get no new address, because their forwarding rule is missing. */
   private Set<ServiceIp> unforwarded = Set.of();
+
+  /** Whether an input has changed since the last {@link #update}. */
   private boolean stale;
+
+  /** Whether the last update ran without the lease, so that the lease's return needs another. */
   private boolean updatedInLapse;
+
   private Map<ServiceIp, CardAddress> cards = Map.of();
   private long renewNanos = Instants.NEVER;
 
@@ -321,6 +345,10 @@ public final class HostAddresses implements RoutinePart {
         .collect(Collectors.toSet());
   }
 
+  /**
+   * Returns the lifetime in seconds. It outlasts the peers' wait for a slow or stalled owner, plus
+   * the restart grace, because the host still serves in those times.
+   */
   private int lifetime() {
     int stallSeconds = (int) Math.ceilDiv(step.stallGraceNanos() + RENEW_NANOS, SECOND_NANOS) + 1;
     // A crash gives no chance to prolong the lifetime.

@@ -39,6 +39,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Announces service IPs to routers. It emits the whole desired state of FRR whenever that changes.
  * Without {@code ownerOnly} a route needs neither the election nor the lease.
+ *
+ * <p>A router accepts several next hops for one IP, so each node decides for itself. Suppose that a
+ * firewall separates the speakers from each other: every healthy node goes on announcing, and only
+ * a unique IP needs a quorum ({@code
+ * BgpSimTest.aSplitBetweenTheSpeakersWithdrawsOnlyTheUniqueRoutesOfTheMinority}).
+ *
+ * <p>This class gathers the inputs, and tells the peers the result in a {@link RouteReport}. {@link
+ * RouteSelection} chooses the routes, {@link MedLevel} their MED, and {@link PeerReports} keeps
+ * what the peers have told. A selection visits every IP, so it runs only after an input has changed
+ * or a timer has ended. See docs/explanation/design-bgp.md.
  */
 public final class BgpAdvertiser implements Advertiser, FieldSource {
   /** A new view lacks a quorum until its descriptions arrive, which must not flap every route. */
@@ -80,14 +90,24 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   private @Nullable Key key;
   private long quorumEndNanos = Instants.NEVER;
   private long connectEndNanos = Instants.NEVER;
+
+  /** Whether the routers may still use the routes of this host's previous speaker. */
   private boolean connecting = true;
+
   private Set<String> staleNodes = Set.of();
   private Set<ServiceIp> joining = Set.of();
   private Set<ServiceIp> unproven = Set.of();
   private Set<ServiceIp> silent = Set.of();
+
+  /** Whether this node has BGP neighbours, and graceful restart is set for all of them. */
   private boolean graceful;
+
+  /** Whether any plan so far has had a BGP part. Until then this part selects and emits nothing. */
   private boolean used;
+
   private boolean fromFile;
+
+  /** Whether some service has {@code ownerOnly}, so that the election and the lease matter. */
   private boolean elects;
 
   /**

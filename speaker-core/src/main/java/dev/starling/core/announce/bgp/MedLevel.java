@@ -10,9 +10,21 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Fast withdrawal: all members announce with one MED, the level, and the survivors of a death lower
- * it, so that a router prefers their routes to the stale ones. A member waits for acknowledgements
- * before it uses a new level, or it could die with one that no survivor knows.
+ * Decides the MED of this node's routes, for fast withdrawal. All members announce with one MED,
+ * the <i>level</i>, and a router prefers the lowest.
+ *
+ * <p>Suppose that n1 loses its power. It cannot withdraw its routes, so without BFD the router
+ * sends it traffic for the whole hold time. n2 and n3 therefore lower the level to one below n1's
+ * last, and the router prefers their routes. Only a side with a quorum, or the survivor of a pair,
+ * may do so, because a minority would attract all traffic.
+ *
+ * <p>A member first declares a new level, and uses it when its peers have acknowledged, or after 50
+ * ms. Otherwise n2 could die with a level that no survivor knows, and n3 would not undercut it
+ * ({@code FastWithdrawalSimTest.aNodeThatDiesAsItLowersItsMedIsDisplacedToo}).
+ *
+ * <p>A route without a MED beats every level. So the members send no MED while one of them lacks
+ * the setting, or while a router may still have such a route of a dead node. See {@code
+ * MedLevelTest}.
  */
 final class MedLevel {
   /** At one death a second this lasts 126 years. */

@@ -13,7 +13,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The last {@link RouteReport} of each other member. */
+/**
+ * The last {@link RouteReport} of each other member, and the routes that the routers keep for a
+ * node that restarts.
+ *
+ * <p>Suppose that n1 fails its checks, and the speaker of the healthy n2 restarts. n2 leaves the
+ * view, but with graceful restart the routers keep its routes. If n1 forgot those, it would
+ * announce as the last resort, and draw clients to its broken application. So the routes count as
+ * <i>kept</i> until n2's grace has ended and its new speaker has had time to connect.
+ *
+ * <p>This class also tells {@link MedLevel} which nodes have died. A node that has drained, or that
+ * returns within its grace, is not among them.
+ */
 final class PeerReports {
   private record Peer(RouteReport report, boolean draining) {}
 

@@ -16,7 +16,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reports the hosts whose files announce other routes than this host's. */
+/**
+ * Reports the hosts whose files announce other routes than this host's.
+ *
+ * <p>Suppose that an operator adds a routed IP to n1's file, and forgets n2's. The IP works, and
+ * the mistake would show only when n1 fails. So each host sends a digest of its routed services,
+ * and a difference that lasts becomes a problem. See {@code
+ * BgpSimTest.filesThatAnnounceOtherIpsAreReportedAfterTenSeconds}.
+ */
 final class RouteComparison {
   private static final int EXAMPLES_MAX = 3;
 

@@ -17,7 +17,20 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Decides which IPs this node announces to routers, and gives the reason for each other one. */
+/**
+ * Decides which IPs this node announces to routers, and gives the reason for each other one.
+ *
+ * <p>A fit node announces an ordinary route whatever its peers announce. A node that a failing
+ * check or another {@link Unfitness} demotes is a <i>last resort</i>: it announces only while no
+ * better node does. Otherwise a fault that all nodes share would withdraw every route.
+ *
+ * <p>Suppose that n1 announces as the last resort, and n2 recovers. If n1 withdrew at once, its
+ * withdrawal might reach the router before n2's route. So n2 <i>declares</i> the IP to its peers
+ * only after it has announced for a moment with a session up, and n1 withdraws on that declaration
+ * ({@code BgpSimTest.theFirstNodeToRecoverTakesOverWithoutAGap}). The former owner of an IP with
+ * {@code ownerOnly} waits for its successor's declaration too, but only for a limited time. See
+ * docs/explanation/design-bgp.md and {@code RouteRankSimTest}.
+ */
 final class RouteSelection {
   /** Covers the 50 ms that bgpd collects changes for, on this node and on the router. */
   static final long BGP_OVERLAP_NANOS = 250_000_000L;
@@ -76,11 +89,22 @@ final class RouteSelection {
 
   private final LocalRank rank;
   private final PeerReports peers;
+
+  /** How long this Kubernetes node has been a last resort; see {@link #LISTS_NANOS}. */
   private final Timing unfit = new Timing();
+
+  /** How long it has announced beside a better node; see {@link #CROSSING_NANOS}. */
   private final Timing outranked = new Timing();
+
+  /** How long nothing has forbidden the route, for {@code bgp.announceDelay}. */
   private final Timing fit = new Timing();
+
+  /** How long a former owner has waited for the next; see {@link #SUCCESSOR_NANOS}. */
   private final Timing lost = new Timing();
+
+  /** How long the router has had time to learn the route, which is declared only afterwards. */
   private final Timing healthy = new Timing();
+
   private Set<ServiceIp> announced = Set.of();
   private List<BgpStatus.Route> routes = List.of();
   private Set<ServiceIp> declared = Set.of();
@@ -135,6 +159,7 @@ final class RouteSelection {
     healthy.finish();
   }
 
+  /** Returns the word for why the route is withheld, or {@link #ANNOUNCED}. */
   private String withheld(RoutedService service, ServiceIp ip, Inputs in, long nowNanos) {
     ServiceHealth state = rank.health().of(service.name());
     if (!service.isEligible()) {

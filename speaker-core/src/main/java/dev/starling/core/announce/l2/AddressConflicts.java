@@ -26,6 +26,15 @@ import java.util.stream.Collectors;
  * Finds other machines that have an IP which this speaker answers for. A slow sweep probes each IP,
  * because such a machine may never announce it. A conflict is only reported, unless the IP is one
  * that yields: the source of the plan then drops it.
+ *
+ * <p>Suppose that n1 owns an IP, and a printer has been given the same address. Clients reach one
+ * or the other, by whose ARP reply they have accepted, and no check of n1 fails. The printer
+ * replies to the sweep and becomes a <i>suspect</i>, which is probed in every round. n1 reports it
+ * once the conflict has lasted, and forgets it after four silent rounds. n1 goes on answering, or
+ * any host on the segment could silence a service.
+ *
+ * <p>An IP <i>yields</i> on Kubernetes when it has lost its pool; see "An IP without a pool gives
+ * way" in docs/explanation/design-kubernetes.md, and {@code AddressConflictsTest}.
  */
 final class AddressConflicts {
   private static final long ROUND_NANOS = 2_000_000_000L;

@@ -14,7 +14,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Stores the IPs that are answered on each link, and schedules their announcements. */
+/**
+ * Stores the IPs that are answered on each link, and schedules their announcements.
+ *
+ * <p>An IP that is new on a link is announced there, because clients may have the last owner's MAC
+ * address. An IP that leaves a link loses its pending announcements, which would lead the clients
+ * back from the next owner. Each link has an {@link AnnouncementSchedule} for the times and the
+ * rate, and an {@link AddressDefence} against foreign claims. See {@code AnnouncerTest}.
+ */
 public final class Announcer {
   /** The most announcements for one link in one step. */
   private static final int STEP_MAX = 512;

@@ -19,10 +19,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a peer outside the view take IPs if this host has no address to reply from, no witness, or
- * no path to their subnet. The two speakers cannot exchange descriptions, so this one leaves the
- * peer's probes unanswered. It goes on answering clients until the peer claims the IP, and so keeps
- * an IP that no peer takes.
+ * Decides for which IPs this speaker ignores its peers' probes, so that a peer outside the view can
+ * take them. A speaker <i>defers</i> like this if its host has no address to reply from, no
+ * witness, or no path to the IPs' subnet.
+ *
+ * <p>Suppose that n1 has lost its link to an IP's subnet and its contact with n2, but still gets
+ * n2's probes on a second link. If n1 answered them, n2 would stay silent, and clients would reach
+ * neither node. The two speakers cannot exchange descriptions, so n1 leaves n2's probes unanswered.
+ * It goes on answering clients until n2 claims the IP, and so keeps an IP that no peer takes. See
+ * docs/explanation/design-ownership.md.
  */
 final class Deference {
   private final MemberTable members;

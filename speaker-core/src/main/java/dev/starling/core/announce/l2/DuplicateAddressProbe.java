@@ -20,30 +20,40 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/*
- * Without a quorum, a missing member may be alive and answering: the path between the speakers is
- * cut, but the segment is not.
- *
- *   PROBING    not claimed, no reply so far      --  a silent round    -->  CLEAR
- *   ELSEWHERE  not claimed, another host answers --  a silent round    -->  CLEAR
- *   CLEAR      claimed, or about to be           --  a foreign claim   -->  ELSEWHERE
- *
- * A host outside the view that has served the IP gets a second round of probes half a second
- * later, because the first may have fallen into an outage of this node.
- *
- * While a host with many IPs (LargeOwners) may have the IP, one silent round is not enough: that
- * host must be gone, or the IP must stay unanswered for LargeOwners.SILENCE_NANOS, in several
- * rounds.
- *
- * If two speakers claim at the same moment, the lower MAC wins and probes again soon after. If
- * another host claims an IP that this speaker has answered for a while, that host wins: it has a
- * quorum, or has missed the replies. Claimed IPs are probed now and then too, because an
- * announcement can be lost.
- */
 /**
- * Probes the segment for another host that answers for an IP, before a speaker without a quorum
- * claims it. The state is bounded by the number of IPs, and probes are rate-limited. Times come
- * from the {@link ListeningClock}, except for the age of a claim.
+ * Decides whether an IP is free, by probing the segment with ARP or NDP. {@link SegmentCheck} asks
+ * it before a speaker without a quorum claims an IP.
+ *
+ * <p>Suppose that a firewall separates n3's speaker from the others, while clients still reach all
+ * nodes. n3 wins every IP in its own view, and would answer beside the owner n1. So n3 first sends
+ * a <i>round</i> of up to three probes. n1 replies, and n3 stays silent. n3 repeats the round to
+ * notice when n1 dies. It also probes the IPs that it has claimed, because it may miss another
+ * host's announcement. Each IP is in one of three phases:
+ *
+ * <pre>
+ * PROBING    not claimed, no reply so far        a silent round:  CLEAR   a reply: ELSEWHERE
+ * ELSEWHERE  not claimed, another host answers   a silent round:  CLEAR
+ * CLEAR      claimed, or about to be             a foreign claim: ELSEWHERE
+ * </pre>
+ *
+ * <p>In three cases one silent round does not free an IP:
+ *
+ * <ul>
+ *   <li>This speaker was late or had a backlog, so the reply may be unread or dropped. It repeats
+ *       the round, but at most three times, or an overload would prevent every failover.
+ *   <li>A host outside the view has served the IP. A second round follows half a second later,
+ *       because the first may have fallen into an outage of this node.
+ *   <li>One of the {@link LargeOwners} may have the IP. That host must be gone, or the IP must stay
+ *       unanswered for {@link LargeOwners#SILENCE_NANOS}, in several rounds.
+ * </ul>
+ *
+ * <p>If two speakers claim at the same moment, the lower MAC address wins, and probes again soon
+ * after. If another host claims an IP that this speaker has answered for a while, that host wins:
+ * it has a quorum, or has missed the replies.
+ *
+ * <p>The state is bounded by the number of IPs, and {@link DuplicateProbeQueue} limits the rate.
+ * The caller's times come from the {@link ListeningClock}. See {@code DuplicateAddressProbeTest}
+ * and {@code LargeOwnersTest}.
  */
 public final class DuplicateAddressProbe {
   /** A round is unanswered if no reply has arrived one gap after its last probe. */
@@ -89,7 +99,10 @@ public final class DuplicateAddressProbe {
   private final ClaimReportThrottle reportThrottle = new ClaimReportThrottle();
   private final NavigableSet<DuplicateProbeState> scheduled = new TreeSet<>();
   private final DuplicateProbeQueue waiting = new DuplicateProbeQueue();
+
+  /** The IPs whose second or third probe of a round is to be sent. */
   private List<ServiceIp> repeated = new ArrayList<>();
+
   private final List<ServiceIp> silent = new ArrayList<>();
   private final SplittableRandom jitter;
   private final ListeningClock clock;
@@ -97,7 +110,10 @@ public final class DuplicateAddressProbe {
   private final PauseDetector pauses = new PauseDetector();
   private final LargeOwners largeOwners = new LargeOwners();
   private long batchEndNanos = NEVER;
+
+  /** Whether an IP has become free, and {@link #changes} has not grown for it yet. */
   private boolean cleared;
+
   private Set<ServiceIp> onCards = Set.of();
   private long election;
   private long changes;

@@ -4,6 +4,11 @@ import dev.starling.core.step.time.Instants;
 
 /**
  * Detects a process pause in a speaker that is alone, where no observer can let its lease expire.
+ *
+ * <p>Suppose that n1 is alone, and its process freezes for a second. A peer outside the view may
+ * probe meanwhile, get no reply, and claim n1's IPs. n1's earlier probes then prove nothing, so
+ * {@link DuplicateAddressProbe} repeats them after a pause. See {@code
+ * DuplicateAddressProbeTest.pauseOfOneWhoIsAloneIsFollowedByTheQuestion}.
  */
 final class PauseDetector {
   /**

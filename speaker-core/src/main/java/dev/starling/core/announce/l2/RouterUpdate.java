@@ -12,10 +12,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one router gets a request from a claimed IP, from which it learns even if it ignores
- * announcements (RFC 826; RFC 4861, section 7.2.3). It then tests the result with one of the IPs.
- * The request is a unicast, because the old owner of a planned move would defend the IP against a
- * broadcast.
+ * Decides when one router gets an ARP request or a neighbour solicitation from a claimed IP, and
+ * tests whether the router has learnt the new MAC address.
+ *
+ * <p>Suppose that an IP moves from n1 to n2, and the router ignores gratuitous ARP. It would send
+ * its clients to n1 until its entry expires, which can take hours. But a router also learns from
+ * the sender of a request for its own address (RFC 826; RFC 4861, section 7.2.3), so n2 sends one
+ * with each announcement of a claim. The request is a unicast, because the old owner of a planned
+ * move would defend the IP against a broadcast.
+ *
+ * <p>n2 then pings the router from one of the IPs, and from its own address. If only the latter
+ * gets a reply, n2 repeats the request. After three such tests the IP counts as {@link
+ * #misdirected}. The daemon runs this class outside the core's step. See {@code RouterUpdateTest}.
  */
 public final class RouterUpdate {
   /** Covers the rounds that follow a claim, and not the refresh each minute. */

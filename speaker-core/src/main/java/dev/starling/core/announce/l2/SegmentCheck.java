@@ -26,8 +26,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claim rules of layer 2. This node claims no address of its own host or gateway. Without a
- * quorum it claims only the IPs that no other host on the segment answers for.
+ * The two claim rules of layer 2. This class decides which IPs are probed and whether a result
+ * counts; {@link DuplicateAddressProbe} runs the probes.
+ *
+ * <p>The <i>address rule</i> needs no probe. It refuses an address of this host or its gateway,
+ * because answering for the router would cut the segment off. Without a quorum it also refuses a
+ * service that lacks one of its cards, or that needs better evidence of a working link than a
+ * neighbour's reply ({@link WeakEvidence}).
+ *
+ * <p>The <i>probe rule</i> lets a speaker without a quorum claim only the IPs that no other host
+ * answers for. Unique and routed IPs are not probed. docs/explanation/design-ownership.md has the
+ * reasons, under "Without a quorum".
+ *
+ * <p>Suppose that n3 has claimed IPs in a partition, and now hears the larger group of n1 and n2.
+ * n3 <i>yields</i> until it has joined them. If it released all its IPs, those that only n3 serves
+ * would be unanswered meanwhile. So n3 probes its IPs at once, and releases each that another host
+ * answers for. If they are too many for one burst of probes, two nodes would answer for too long,
+ * so n3 releases them all.
+ *
+ * <p>Both rules read an {@link Input} that {@link #prepare} builds before the election. A changed
+ * input raises the {@link #revision}, which makes the election run again.
  */
 public final class SegmentCheck implements ForeignOwnerProbe {
   /**
@@ -85,7 +103,11 @@ public final class SegmentCheck implements ForeignOwnerProbe {
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
   private boolean missingNodesAreQuorum;
+
+  /** Whether the claimed IPs fitted into one burst of probes when this side last had to yield. */
   private boolean verifies;
+
+  /** Whether a probe waits for the captures, so that their confirmation must cause an election. */
   private boolean awaitsLinks;
 
   SegmentCheck(

@@ -3,8 +3,19 @@ package dev.starling.core.announce.provider;
 import dev.starling.core.step.time.Instants;
 
 /**
- * Decides when the owner of one IP calls the provider. A call is <i>owed</i> until one that began
- * after the last cause has succeeded. A <i>refresh</i> overrides calls that no member reports.
+ * Decides when the owner of one IP calls the provider. Providers limit the number of calls, so an
+ * owner whose route is certain makes none.
+ *
+ * <p>A claim, a changed command or another node's call is a <i>cause</i>. A call is <i>owed</i>
+ * until one that began after the last cause has succeeded. After a failure the pauses double from 1
+ * s.
+ *
+ * <p>A <i>refresh</i> overrides the calls that no member reports. Suppose that n1 owns the IP, and
+ * n2 is outside the view. n2 may be dead, or it may have claimed the IP and called. n1 cannot tell,
+ * so it calls again after 5 s, and then after pauses that grow fourfold. One refresh follows the
+ * command's timeout, when n2's last call must have ended. A fixed short pause would use up the
+ * quota that the next failover needs. See {@code
+ * ProviderSimTest.anHourWithoutTheStandbyLeavesMostOfTheQuota}.
  */
 final class CallSchedule {
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -27,8 +38,13 @@ final class CallSchedule {
 
   private String reason = "claim";
   private boolean owed = true;
+
+  /** Whether a cause has arrived since the last call began, so that its success is not enough. */
   private boolean overtaken;
+
+  /** Whether a {@link #doubt} has asked for one refresh. */
   private boolean doubted;
+
   private boolean missesNodes;
   private int failures;
   private int refreshes;

@@ -17,7 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What this node knows of the provider's route to one IP. */
+/**
+ * What this node knows of the provider's route to one IP.
+ *
+ * <p>Suppose that the IP moves from n1 to n2. The provider sends the traffic to n1 until n2's call
+ * takes effect, and n1 would drop it without the address. So n1 <i>keeps</i> the address until n2
+ * reports its route as confirmed, and for 2 s more. n2 confirms once it owes no call, and no peer's
+ * call runs. See {@code ProviderSimTest.aPlannedMoveTakesOneCallAndLosesNoRequest}.
+ */
 final class ProvidedIp {
   /** A provider's routers may follow a moment after its API has answered. */
   private static final long LINGER_NANOS = 2_000_000_000L;
@@ -25,12 +32,18 @@ final class ProvidedIp {
   final ServiceIp ip;
   final CallSchedule schedule;
   private final String node;
+
+  /** Each peer's count of ended calls, as far as this node has reacted to them. */
   private final Map<String, Integer> seenCalls = new HashMap<>();
+
   private Map<String, CallReport> peers = Map.of();
   private Set<String> missing = Set.of();
   private RouteCommand command;
   private @Nullable String owner;
+
+  /** Whether the last election that had an owner chose this node. */
   private boolean wasLastOwner;
+
   private boolean calling;
   private int calls;
   private String error = "";

@@ -38,9 +38,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the provider route each owned IP to this node. The provider obeys the last call, so the
- * members declare their calls, and the owner calls again after every other node's. A node that
- * loses an IP lets a running call end, because killing the command would not recall its request.
+ * Has a hosting provider route each owned IP to this node, by running {@code routeCommand}. One run
+ * is a <i>call</i>. {@link ProvidedIp} keeps the state of each IP, and its {@link CallSchedule}
+ * decides when the next call is due.
+ *
+ * <p>The provider obeys the last call. Suppose that an IP moves from n1 to n2 while a slow call of
+ * n1 still runs. If that call lands after n2's, the traffic goes to n1, which is no longer the
+ * owner. Killing n1's command would not recall its request, so n1 lets it end. Instead each member
+ * declares its calls in a {@link CallReport}, and the owner calls again after every other node's
+ * ({@code ProviderSimTest.theOwnerOverridesALateCallAndNoVerdictIsHealthyBefore}).
+ *
+ * <p>Only an owner that has its lease and does not drain starts a call. A former owner keeps the
+ * address until the new route is confirmed, and a stopping one waits for that for at most {@link
+ * #stopLimit}. docs/explanation/design-hosts.md explains the calls that no member can report.
  */
 public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKeeper {
   /** No probe can find the quorum's owner, so a minority first waits for the partition to heal. */
@@ -68,11 +78,19 @@ public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKee
   private @Nullable List<Byte> field;
   private List<PendingRoute> pending = List.of();
   private List<Problem> problems = List.of();
+
+  /**
+   * The IPs that this host's previous speaker owned. Null once this one has settled and used them.
+   */
   private @Nullable List<ServiceIp> ownedBefore;
+
   private Set<ServiceIp> silent = Set.of();
   private Duration stopLimit = Duration.ZERO;
   private boolean hasSettled;
+
+  /** Whether the nodes outside the view are enough for a quorum of their own. */
   private boolean minority;
+
   private long stopNanos = Instants.NEVER;
   private long deadlineNanos = Instants.NEVER;
 
