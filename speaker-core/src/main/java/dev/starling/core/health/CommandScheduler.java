@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the commands of each service run: one at a time, in order, and never for a short
- * loss of the lease. {@code onStateChange} follows the other commands, which never wait for it.
+ * loss of the lease ({@link Lapses}). {@code onStateChange} follows the other commands, which never
+ * wait for it. The comment of this package gives the path from an election to a command. See {@code
+ * CommandSchedulerTest}, {@code PrimaryOrdersTest} and {@code StateChangesTest}.
  *
  * @param <T> what the caller needs to run a service's commands
  */

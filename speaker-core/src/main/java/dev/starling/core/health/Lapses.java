@@ -3,10 +3,21 @@ package dev.starling.core.health;
 import dev.starling.core.ownership.placement.Takeover;
 import dev.starling.core.step.time.Delays;
 
-/** Decides when an owner has been out of touch for so long that a peer may take its place. */
+/**
+ * Decides when an owner has lacked its lease for so long that a peer may have taken its place. Its
+ * IPs then count as released, for the commands of each service without a primary.
+ *
+ * <p>Suppose that n1's speaker stalls for 2 s. Its lease lapses, but its peers wait for the stall
+ * grace and move nothing, so {@code onRelease} would stop an application that still serves. A lapse
+ * therefore counts only when it is longer than each wait that applies: 1 s, the stall grace unless
+ * the speaker was evicted, and what the service's takeover delay allows while the peers wait for
+ * this node.
+ */
 final class Lapses {
 
   private long leasedNanos;
+
+  /** The last {@link ElectionState#unsettled} with a lease. A higher count reveals an eviction. */
   private long unsettledWithLease;
 
   private Mandate mandate = Mandate.NONE;

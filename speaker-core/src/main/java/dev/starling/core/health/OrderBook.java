@@ -9,7 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Turns the core's orders for the primaries into transitions, and collects their results. */
+/**
+ * Turns the core's orders for the primaries into transitions, and collects their results.
+ *
+ * <p>The core publishes the last {@link Order} of each IP, and the scheduler reads it again in
+ * every update. This class takes each order once, so that one order runs one command. It also
+ * remembers which order a running command began with. Suppose that a demotion is ordered while
+ * {@code onClaim} still runs: the end of that command must not be reported as the demotion's
+ * result, or a peer could be promoted beside this primary. See {@code PrimaryOrdersTest}.
+ */
 final class OrderBook {
   private Map<ServiceIp, Order> orders = Map.of();
   private final Map<ServiceIp, Order> taken = new HashMap<>();

@@ -6,6 +6,15 @@ import java.time.Duration;
 /**
  * The verdict of a check with {@code when: owner}. A standby cannot test an application that it
  * does not run, so it counts as healthy, except during the back-off after a failure.
+ *
+ * <p>Suppose that the application fails on the preferred node n1, and the IP moves to n2. If n1
+ * counted as healthy as soon as it was a standby, it would take the IP back and fail again, without
+ * end. So n1's check stays failing for the back-off, which doubles with each failure, up to 32
+ * times its first length.
+ *
+ * <p>After a claim the application needs time to start. Failures therefore do not count until the
+ * check has passed once, or the startup time after {@code onClaim} is over. See {@code
+ * OwnerCheckTest}.
  */
 public final class OwnerCheck {
   /** An application that has worked this long starts again with the shortest back-off. */

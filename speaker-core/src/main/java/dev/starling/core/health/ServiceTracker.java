@@ -15,7 +15,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the transitions of one service, with their reasons, from the owners of its IPs. */
+/**
+ * Derives the transitions of one service, with their reasons, from the owners of its IPs.
+ *
+ * <p>Suppose that n1 owns an IP, and releases it for a moment while it merges with a node that
+ * returns. If the commands followed each election, {@code onRelease} would stop the application,
+ * and {@code onClaim} would start it again. So a lost IP without a certain owner is in
+ * <i>doubt</i>, and counts as released only after a wait, by default 1 s ({@code
+ * ServiceTrackerTest.anOwnerThatLetsGoForAMomentRunsNothing}). The wait ends at once if a peer has
+ * claimed the IP, or if a settled election names another owner.
+ *
+ * <p>A lost IP whose connections still drain is not released either, because they need the
+ * application. The IPs of a {@code together} service change as one, so that one command runs for
+ * all of them.
+ */
 public final class ServiceTracker {
   /**
    * What the speaker knows at one moment.

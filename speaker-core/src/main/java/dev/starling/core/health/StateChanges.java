@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of a host's state for one service that wait for {@code onStateChange}. Changes are
  * merged but never dropped, so each starts where the one before it ended.
+ *
+ * <p>Suppose that a check of the standby n2 flaps, and {@code onStateChange} sends a mail. One run
+ * for each change would flood the operator, and an unbounded queue would report states that are
+ * long past. So after a burst of eight, n2 reports one merged change every 10 s, and the last
+ * report has its true state. A change to or from the owner never waits for that pace. See {@code
+ * StateChangesTest.flappingIsPacedAndEndsInTheTrueState} and {@code aMoveIsNeitherPacedNorMerged}.
  */
 final class StateChanges {
   /** The most changes that wait, and the most that are reported without a pause. */

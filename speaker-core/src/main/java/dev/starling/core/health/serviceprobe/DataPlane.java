@@ -5,7 +5,16 @@ import dev.starling.core.step.time.Instants;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether this node's rules get the packets of the services that it drains or balances. */
+/**
+ * Decides whether this node's rules get the packets of the services that it drains or balances.
+ *
+ * <p>Suppose that n1 runs an eBPF service proxy, which takes the packets before Starling's nftables
+ * rules see them. The rules install without an error, but n1 could neither keep a connection
+ * through a move nor divide a balanced IP. So a partner sends test packets, which the rules must
+ * return. A bad verdict needs the same result twice in a row, because a packet may simply be lost.
+ * See docs/explanation/service-probes.md and {@code
+ * ServiceProbeSimTest.anOwnerWhoseRulesMissTheFlowsNeverDividesThem}.
+ */
 public final class DataPlane {
   private static final long RETRY_MILLIS = 300;
   private static final long REPEAT_MILLIS = 10_000;

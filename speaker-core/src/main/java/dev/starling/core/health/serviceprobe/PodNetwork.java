@@ -16,6 +16,15 @@ import java.util.Set;
  * Judges a Kubernetes node as a whole, for the Services that have no verdict of their own. The
  * evidence is a peer's probes of any Service. A SYN from this host would not do, because it passes
  * without the node's forwarding.
+ *
+ * <p>Suppose that n1 boots, and its speaker starts before its network plugin. A UDP Service cannot
+ * be probed, so n1 would take that IP back and drop its traffic. A joining node therefore ranks
+ * last for the IPs that it does not serve, until a probe of some Service has reached the same kind
+ * of endpoint: any endpoint, any Pod, or a Pod on another node. The wait is limited, because no
+ * Service may be able to give that proof.
+ *
+ * <p>The Pod network of a serving node counts as broken if most of its probed ports that lead to
+ * other nodes have failed. See docs/explanation/service-probes.md and {@code PodNetworkSimTest}.
  */
 final class PodNetwork {
   /** How long a joining node waits if nothing shows whether its Pod network works. */

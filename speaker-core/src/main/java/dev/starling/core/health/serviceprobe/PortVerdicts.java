@@ -11,7 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The trials of this node's ports, and their results. */
+/**
+ * The trials of this node's ports, and their results.
+ *
+ * <p>One lost SYN moves nothing: an unanswered sample only begins a {@link Trial} of that port. The
+ * port stays <i>on trial</i> while it is undecided or has failed, so that a recovery is noticed. It
+ * returns to the samples when the trial ends.
+ */
 final class PortVerdicts {
   /**
    * The least time between two trials of ports that never pass, as behind a firewall on all nodes.

@@ -11,6 +11,12 @@ import java.util.stream.Stream;
 /**
  * The ports that have left their last probe unanswered. A firewall may refuse only the peers, so
  * real clients decide whether such a port is broken.
+ *
+ * <p>Suppose that the owner n1 admits only its clients' network, and so drops n2's probes. Moving
+ * the IP would break connections for nothing. So n1 <i>watches</i> how it answers the SYNs of real
+ * clients. The port fails them after two watches that saw only unanswered clients, without an
+ * accepted one in between. See {@code
+ * ServiceProbeSimTest.aHostThatRefusesOnlyItsPeerKeepsItsIpsUntilClientsFail}.
  */
 final class RefusedPorts {
   private static final long PAUSE_MILLIS = 20_000;

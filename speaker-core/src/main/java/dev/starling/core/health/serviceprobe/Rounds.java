@@ -22,9 +22,32 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one round at a time, and hands each result to what has waited for it. */
+/**
+ * Decides which service probes run next, and hands each result to what has waited for it.
+ *
+ * <p>A <i>round</i> is one request to the edge, for a few ports and one partner. Only one round
+ * runs at a time, so the rate of probes does not grow with the number of services ({@code
+ * ServiceProbeSimTest.theRateAtRestDoesNotGrowWithTheIps}). The next round is the first of these
+ * that is due:
+ *
+ * <ol>
+ *   <li>a poll of the new IPs that wait for the service proxy's rule ({@link RuleWaits});
+ *   <li>a watch of the real clients at ports that refuse the probes ({@link RefusedPorts});
+ *   <li>a comparison with the partner, for the ports on trial ({@link PortVerdicts});
+ *   <li>a comparison that tests the {@link PodNetwork} of a joining node;
+ *   <li>the <i>sample</i> at rest: one SYN to each of the next few ports. An unanswered one can
+ *       begin a trial.
+ * </ol>
+ *
+ * <p>A stream of new Services or of trials would keep the sample from ever running, and a new fault
+ * would go unnoticed. So a sample that is 5 s overdue goes before the polls and the comparisons.
+ * The tests of the {@link DataPlane} and of kube-proxy's health join the samples and the trials'
+ * rounds.
+ */
 final class Rounds {
   private static final int PORTS_AT_REST = 8;
+
+  /** How often kube-proxy's health is read, and how long a node without ports or partners rests. */
   private static final long PROXY_MILLIS = 10_000;
 
   /** The edge gives up long before this. */
@@ -48,10 +71,16 @@ final class Rounds {
   private List<ServicePort> ports = List.of();
   private Set<ServicePort> portSet = Set.of();
   private @Nullable ServiceProbeRound open;
+
+  /** Whether the open round is the Pod network's, and not a trial's. */
   private boolean testsNetwork;
+
   private boolean planned;
   private boolean kubernetes;
+
+  /** Whether a service proxy has been seen to work. Until then no new IP waits for a rule. */
   private boolean hasProxy;
+
   private long numbers;
   private int cursor;
   private long limitNanos;

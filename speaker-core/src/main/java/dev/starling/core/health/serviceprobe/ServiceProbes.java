@@ -33,15 +33,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has this node prove that it serves before it gains traffic in a planned way, and passes the
- * verdicts to its {@link LocalRank}. A node that ranks last still takes what no other can, so no
- * failover waits.
+ * Decides for which IPs this node ranks last because of its service probes, and passes that to its
+ * {@link LocalRank}. {@link Rounds} schedules the probes; docs/explanation/service-probes.md has
+ * the rules.
+ *
+ * <p>Suppose that the preferred node n1 boots with a firewall that blocks a service's port. Its
+ * local checks pass, so it would take the IP back from n2, and the clients would fail. So a node
+ * must pass a <i>proof</i> before it gains traffic in a planned way: a {@link Trial} of each port,
+ * or of a sample if there are many. A proof begins when the speaker joins a serving group, and when
+ * the node's drain, cordon or failed check ends. Until a port is decided, the node ranks last for
+ * that service, unless it serves it already. See {@code
+ * ServiceProbeSimTest.aNodeThatBreaksJustBeforeItsUndrainTakesNothingBack}.
+ *
+ * <p>A node that fails a trial ranks last until it passes again. It still takes what no other node
+ * can, so no failover waits ({@code ServiceProbeSimTest.aFailoverWaitsForNoProbe}).
  */
 public final class ServiceProbes implements RoutinePart {
   /** Afterwards a new speaker is a candidate, and ranks last only for the undecided ports. */
   private static final long START_MILLIS = 2_000;
 
+  /** The longest proof. Its undecided trials go on afterwards. */
   private static final long PROOF_MILLIS = 10_000;
+
+  /** The least time between the starts of two proofs that a tool asks for before a drain. */
   private static final long CHECK_GAP_MILLIS = 1_000;
 
   private final StepContext step;
@@ -53,6 +67,8 @@ public final class ServiceProbes implements RoutinePart {
   private final BooleanSupplier resuming;
   private final Rounds rounds;
   private final NetworkHint hint = new NetworkHint();
+
+  /** The ports of the running proof that are still undecided. */
   private final Set<ServicePort> proof = new HashSet<>();
 
   /** The ports that wait for the proof of others, because it has no room for them. */
@@ -66,7 +82,13 @@ public final class ServiceProbes implements RoutinePart {
 
   private Event.@Nullable PlanChanged plan;
   private Set<ServiceIp> unproven = Set.of();
+
+  /**
+   * The ports for which this node is drained, cordoned, without its network, or fails a check. A
+   * port that leaves this set needs a proof.
+   */
   private Set<ServicePort> unfit = Set.of();
+
   private Map<ServiceIp, String> owners = Map.of();
   private List<Object> published = List.of();
   private List<Problem> problems = List.of();
@@ -78,7 +100,10 @@ public final class ServiceProbes implements RoutinePart {
   private @Nullable Long checkedNanos;
   private boolean hasPartner;
   private long provingNanos;
+
+  /** The failed ports at the end of the last proof. A rise puts further ports on trial. */
   private int failures;
+
   private boolean stale;
 
   private @Nullable Outcome outcome;
@@ -95,6 +120,10 @@ public final class ServiceProbes implements RoutinePart {
       ServiceProbeStatus status,
       List<Problem> problems) {}
 
+  /**
+   * The progress of a new speaker's first proof. While it is {@code PROVING}, the speaker is no
+   * candidate. One that becomes a candidate before it finds a serving group skips the proof.
+   */
   private enum Start {
     JOINING,
     PROVING,

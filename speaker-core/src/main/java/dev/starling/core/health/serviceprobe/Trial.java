@@ -6,8 +6,18 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from several rounds whether this node fails where its partner passes. Under the policy
- * Cluster each SYN reaches a random Pod, so the difference must be too large for chance.
+ * Decides from several rounds whether this node fails where its partner passes.
+ *
+ * <p>Suppose that one of a Service's three Pods is broken. Under the traffic policy Cluster each
+ * SYN reaches a random Pod, so n1 and n2 both lose about a third, and in one round n1 may lose more
+ * by chance. Moving the IP would help no client. So n1 fails only if it is behind in every round of
+ * the trial, and the total difference is too large for chance ({@code
+ * TrialTest.aBrokenPodOnEqualNodesFailsNoneInADay}).
+ *
+ * <p>A failed node is probed further. It recovers when it passes two rounds in a row, or when it is
+ * about as good as its partner. From its second failure on it must also wait, longer each time,
+ * because it may pass only while it has no traffic ({@code
+ * TrialTest.eachRelapseKeepsTheNodeOutForLonger}).
  */
 final class Trial {
   static final int COUNT = ServiceProbeRound.Kind.COMPARE.count;
@@ -15,7 +25,9 @@ final class Trial {
   /** In standard deviations. Equal nodes differ so much in fewer than one of a million trials. */
   private static final double FAILING = 5;
 
+  /** A failed node that is behind by fewer standard deviations is as good as its partner. */
   private static final double ALIKE = 1.5;
+
   private static final int RETRIES_MAX = 2;
   private static final long VALID_MILLIS = 60_000;
   private static final long HOLD_MILLIS = 10_000;
@@ -28,13 +40,21 @@ final class Trial {
 
   private final Deque<Score> scores = new ArrayDeque<>();
   private final ServiceProbePace pace;
+
+  /** The rounds in a row that a failed node has not passed. They lengthen the pause. */
   private int refusals;
+
   private boolean failed;
   private int failures;
   private int retries;
   private long scoredNanos;
+
+  /** The earliest time at which a failed node may recover. */
   private long holdNanos;
+
+  /** From this time on, a failure counts as the first again. */
   private long forgetNanos = Instants.NEVER;
+
   private long dueNanos = Instants.NEVER;
 
   /** Selects the partner. It grows with each round that another partner might have decided. */
