@@ -12,7 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Knows which parts an event or a deadline concerns, and visits only those. */
+/**
+ * Knows which parts an event or a deadline concerns, and visits only those.
+ *
+ * <p>In a short step, it lets each {@link RoutinePart} advance that has handled the event or whose
+ * deadline has come. The step becomes a full one if such a part asks for that, or if the deadline
+ * of any other part has come. Handlers run in the order of the parts. speaker-core/events.md lists
+ * them, and {@code EventTableTest} checks that page.
+ */
 final class Agenda {
   /** A handler of the part with this position in the list. */
   private record Subscriber(int part, Subscriptions.Report<Event> handler) {}

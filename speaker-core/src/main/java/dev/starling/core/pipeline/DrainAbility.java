@@ -13,8 +13,17 @@ import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 
 /**
- * Passes on whether a move keeps connections: from the service probes to the kernel's edge, and
- * from there to a cordon.
+ * Passes on whether this node can keep connections through a move: from the service probes to the
+ * netfilter edge, and from there to the node's rank.
+ *
+ * <p>Suppose that an eBPF proxy takes the packets before Starling's rules, and n1 is cordoned.
+ * Moving n1's IPs would break their connections. The service probes find the bypass ({@link
+ * DataPlane}), and this part tells the netfilter edge. That edge's next report tells {@link
+ * Connections} that it can keep none, so {@link LocalRank} does not apply a cordon that depends on
+ * keeping them. See {@code ServiceProbeSimTest.aCordonMovesAnIpOnlyIfItsConnectionsSurvive}.
+ *
+ * <p>In the other direction, this part tells the probes when the kernel has the rules that their
+ * test needs.
  */
 final class DrainAbility implements Part {
   private final LocalNode local;

@@ -15,7 +15,23 @@ import dev.starling.core.step.Subscriptions;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Decides when a drain is finished, and when the speaker may end or restart. */
+/**
+ * Decides when a drain is finished, and when the speaker may end or restart.
+ *
+ * <p>Suppose that n1 is told to stop. Its {@link DrainState} begins the drain, but other parts know
+ * whether n1 is still needed. The drain is finished only when all of these hold:
+ *
+ * <ul>
+ *   <li>n1's description as a draining node has taken effect, so its successors have had time to
+ *       claim.
+ *   <li>n1 is no primary, and no promotion or demotion is pending. The successor needs the
+ *       demotion's result.
+ *   <li>No {@link TrafficKeeper} still expects traffic on n1.
+ * </ul>
+ *
+ * <p>A planned restart hands nothing over, and {@link RestartGrace} decides when that speaker ends.
+ * See {@code SpeakerDrainTest}.
+ */
 record Handover(
     LocalNode local,
     RestartGrace restarts,

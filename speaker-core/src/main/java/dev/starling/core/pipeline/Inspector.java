@@ -25,7 +25,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the state of the parts between two steps, for the daemon and the status. */
+/**
+ * Reads the state of the parts between two steps, for the daemon and the status.
+ *
+ * <p>Only the loop's thread may call it. {@link #status} and {@link #snapshot} capture the state
+ * and return a supplier, so that another thread can do the slow work for thousands of IPs. {@code
+ * Speaker} documents the methods that it passes on.
+ */
 public final class Inspector {
   private final Parts parts;
   private final MemberTable members;

@@ -14,6 +14,13 @@ import java.util.Set;
  * Delays a step's effects until the kernel is ready. A claim waits for its forwarding rule, then
  * for its address. Messages to peers and new routes wait with it. A release or a withdrawal never
  * waits. The IPs of a primary also wait until its {@code onClaim} has succeeded.
+ *
+ * <p>Suppose that an IP moves from n1 to n2. If n2 announced it at once, its kernel would drop the
+ * first packets for lack of the address. With the address but without the rule, it would reset the
+ * connections that are still open on n1. And if n2's messages went first, a draining n1 would take
+ * n2's acknowledgement to mean that n2 answers, and would stop too early. Each wait is limited, so
+ * that a kernel that hangs prevents no failover. See {@code
+ * AddressSimTest.aLateAddressThreadDelaysAPlannedMoveAndLosesNoPacket}.
  */
 record KernelGate(Parts parts) {
   /** Tells the advertisers which of the owned IPs must wait for a forwarding rule or an address. */

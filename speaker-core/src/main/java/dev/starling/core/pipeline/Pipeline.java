@@ -25,8 +25,15 @@ import java.util.SortedMap;
  * <p>Otherwise the step is a full one, and goes on with four stages: derive, elect, gate, emit. The
  * {@link KernelGate} acts twice: before emit it withholds the IPs that the kernel is not ready for,
  * and afterwards it adds the requests to the kernel.
+ *
+ * <p>Most events change no fact, such as the reply to a routine probe. If each of them ran all
+ * stages, a speaker at rest would waste CPU time. The risk of a <i>short</i> step is a part that
+ * misses a change. So the speaker is <i>steady</i> only after a full step has found nothing to do,
+ * and takes a full step at least every 10 s while events or timers occur. See "A step" in
+ * ARCHITECTURE.md, and {@code ShortStepTest}.
  */
 public final class Pipeline {
+  /** With more owned IPs in the cluster than this, the peers' announcements share steps. */
   private static final int MANY_IPS = 250;
 
   /**

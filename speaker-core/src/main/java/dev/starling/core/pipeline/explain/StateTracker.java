@@ -17,7 +17,13 @@ import dev.starling.election.Plural;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
-/** Sums up what the speaker is doing in one state with a reason, and logs each change. */
+/**
+ * Sums up what the speaker is doing in one state with a reason, and logs each change.
+ *
+ * <p>Several states may apply at once, as when a draining speaker has lost its lease. The first of
+ * these wins: {@code DRAINING}, {@code SETTLING}, {@code LOCAL_STALL}, {@code YIELDING}, {@code
+ * ISOLATED}, {@code ACTIVE}. No claim rule reads the state.
+ */
 public final class StateTracker implements ElectionPart {
   private final StepContext step;
   private final MemberTable members;

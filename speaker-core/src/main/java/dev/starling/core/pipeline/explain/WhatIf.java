@@ -13,7 +13,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the election of a snapshot again, as if some nodes had died or were drained. */
+/**
+ * Runs the election of a snapshot again, as if some nodes had died or were drained.
+ *
+ * <p>It tells an operator where the IPs would go before a node is switched off. It uses the real
+ * rankings, the quorum rule and the restart graces. It ignores the short waits of a failover, so it
+ * predicts the owner and not the time. {@code WhatIfSimTest} compares the predictions with
+ * simulated failures and drains.
+ */
 public final class WhatIf {
   private final SortedMap<String, NodeFacts> facts;
   private final QuorumStatus quorum;
