@@ -39,16 +39,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClaimRules implements ElectionPart {
   /**
-   * What the parts above this package add to the rules.
+   * What the parts above this package add to the rules of one election.
    *
-   * @param features the parts of optional features that have a rule
+   * @param features the rules of optional features
    * @param awaitingProxy the new IPs that the service proxy has no rule for yet
    */
   public record Others(
-      Supplier<List<ClaimRuleSource>> features,
-      Supplier<Set<ServiceIp>> awaitingProxy,
-      Supplier<ClaimRule> takeoverDelay,
-      Supplier<ClaimRule> primaries) {}
+      List<ClaimRule> features,
+      Set<ServiceIp> awaitingProxy,
+      ClaimRule takeoverDelay,
+      ClaimRule primaries) {}
 
   private final StepContext step;
   private final MemberTable members;
@@ -56,7 +56,6 @@ public final class ClaimRules implements ElectionPart {
   private final Placement placement;
   private final Reservations reservations;
   private final ForeignOwnerProbe segment;
-  private final Others others;
   private final BootstrapBarrier bootstrap;
   private final FencingDelay fencing;
   private SortedSet<String> namedLinks = new TreeSet<>();
@@ -67,9 +66,7 @@ public final class ClaimRules implements ElectionPart {
       UniqueGuard guard,
       Placement placement,
       Reservations reservations,
-      ForeignOwnerProbe segment,
-      Others others) {
-    this.others = others;
+      ForeignOwnerProbe segment) {
     this.step = step;
     this.members = members;
     this.guard = guard;
@@ -84,7 +81,7 @@ public final class ClaimRules implements ElectionPart {
    * Returns the rules of this step. For an IP without an owner, the status shows the quorum rule's
    * objection, or else that of the first rule that has one.
    */
-  List<ClaimRule> current(ElectionInputs inputs, long nowNanos) {
+  List<ClaimRule> current(ElectionInputs inputs, Others others, long nowNanos) {
     var quorum =
         Quorum.of(
             inputs.quorum(), inputs.solitude().keepsOwnIps(), inputs.solitude().weak().claimable());
@@ -96,15 +93,15 @@ public final class ClaimRules implements ElectionPart {
         new Bootstrap(bootstrap, expectedFacts(inputs)),
         segment.addressRule(),
         new PlacementDelay(placement.delayed()));
-    others.features().get().forEach(source -> rules.add(source.claimRule()));
+    rules.addAll(others.features());
     Collections.addAll(
         rules,
-        new ProxyRules(others.awaitingProxy().get()),
+        new ProxyRules(others.awaitingProxy()),
         new Descriptions(inputs.described(), quorum),
         new LastOwners(reservations.all(), inputs.solitude().weak().pastHeadStart()),
         quorum,
-        others.takeoverDelay().get(),
-        others.primaries().get(),
+        others.takeoverDelay(),
+        others.primaries(),
         segment.probeRule());
     return rules;
   }
@@ -317,10 +314,6 @@ public final class ClaimRules implements ElectionPart {
     fencing.leaveDeparturesToGuard(guard.isSparse());
     fencing.update(inputs.quorum().hasQuorum(), nowNanos);
     bootstrap.update(inputs.facts(), members.isEstablished(), nowNanos);
-  }
-
-  ClaimRule primaries() {
-    return others.primaries().get();
   }
 
   BootstrapBarrier bootstrap() {

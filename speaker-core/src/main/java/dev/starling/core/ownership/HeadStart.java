@@ -1,5 +1,14 @@
 package dev.starling.core.ownership;
 
+import java.util.function.BiConsumer;
+import dev.starling.membership.Membership;
+import dev.starling.core.step.wire.FieldSource;
+import dev.starling.core.step.ViewChange;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.cluster.QuorumTracker;
+import dev.starling.core.cluster.LocalNode;
+import dev.starling.core.cluster.LocalMemberState;
+import dev.starling.core.cluster.IsolationDetector;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
@@ -40,32 +49,41 @@ import org.jspecify.annotations.Nullable;
  * cut costs no time. LastOwnerSimTest and the scripts {@code late-view-of-a-deaf-standby} and
  * {@code standby-returns-in-a-stall} show the waits.
  */
-public final class HeadStart {
+public final class HeadStart implements ElectionPart, FieldSource {
   private static final List<Byte> CUT_OFF = List.of((byte) 1);
 
   private final StepContext step;
   private final MemberTable members;
   private final NodeRecords nodes;
+  private final IsolationDetector isolation;
+  private final LocalMemberState own;
+  private final QuorumTracker quorums;
+  private final OwnerTable table;
   private final Tenures tenures;
   private final PeerField<Boolean> peersCutOff =
       new PeerField<>(FieldCodec.CUT_OFF, _ -> true, false);
+  private boolean hasSettled;
   private long membersRevision = -1;
   private long leaseLostNanos = Instants.NEVER;
   private long leaseRegainedNanos = Instants.NEVER;
   private long deadlineNanos = Instants.NEVER;
 
-  public HeadStart(StepContext step, MemberTable members, NodeRecords nodes, Tenures tenures) {
+  public HeadStart(
+      StepContext step, LocalNode local, NodeRecords nodes, QuorumTracker quorums, OwnerTable table) {
     this.step = step;
-    this.members = members;
     this.nodes = nodes;
-    this.tenures = tenures;
+    this.quorums = quorums;
+    this.table = table;
+    members = local.members();
+    isolation = local.isolation();
+    own = local.own();
+    tenures = table.tenures;
   }
 
-  private List<String> namesOf(Predicate<SpeakerRecord> test) {
-    return nodes.speakers().stream().filter(test).map(it -> members.nameOf(it.member)).toList();
-  }
-
+  @Override
   public void subscribe(Subscriptions on) {
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+    on.change(Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider(), now));
     on.change(
         Event.LeaseChanged.class,
         (it, now, _) -> {
@@ -100,7 +118,9 @@ public final class HeadStart {
   }
 
   /** Records a view, which the member table has installed already. */
-  public void viewInstalled(View view, boolean quorum, long nowNanos) {
+  private void viewInstalled(View view, long nowNanos) {
+    boolean quorum = quorums.isQuorum(view);
+    forgetUnclaimed(step.viewChange(), nowNanos);
     reserveForLeavers(view, quorum, nowNanos);
     List<MemberId> before = members.previous().members();
     Set<String> present = Set.copyOf(members.names(view.members()));
@@ -127,13 +147,36 @@ public final class HeadStart {
     }
   }
 
+  /** An evicted winner that never announced an IP is not its last owner. */
+  private void forgetUnclaimed(ViewChange change, long nowNanos) {
+    // The announcements of a silent member would arrive if its host answers.
+    List<String> audible =
+        nodes.namesOf(it -> it.contact() == Contact.STALLED || it.contact() == Contact.ANSWERING);
+    audible.stream()
+        .filter(peer -> change.leavers().containsKey(peer))
+        .flatMap(leaver -> table.unclaimedBy(leaver, nowNanos).stream())
+        .map(Evidence.Misjudged::new)
+        .forEach(tenures::apply);
+    if (!audible.isEmpty()) {
+      // This speaker may be deaf, and have missed a handover between its peers.
+      table
+          .owners()
+          .forEach(
+              (ip, owner) -> {
+                if (change.leavers().containsKey(owner) && table.ledger.isOvertaken(ip)) {
+                  tenures.apply(new Evidence.Misjudged(ip));
+                }
+              });
+    }
+  }
+
   /**
    * Keeps the IPs of a member that a merge has left out.
    *
    * <p>Suppose that n1's reply to the leader of a merge is late, so the merged view lacks n1. That
    * is no proof that n1 has failed. n2, which was on n1's side, knows whether n1 was well, and if
    * so keeps its IPs free. n3 comes from the other side and cannot tell, so it waits until n2's
-   * {@link #field} has arrived.
+   * {@link #fields} has arrived.
    */
   private void reserveForOmitted(MemberId member, boolean ownSide, long nowNanos) {
     if (ownSide) {
@@ -181,7 +224,7 @@ public final class HeadStart {
     if (nodes.speaker(view.id().creator()).mayHaveBeenDeaf(nowNanos)) {
       // The view may overtake the alerts.
       List<String> suspected =
-          namesOf(peer -> peer.isSuspected() || peer.isTimingOut(step.leaseNanos(), nowNanos));
+          nodes.namesOf(peer -> peer.isSuspected() || peer.isTimingOut(step.leaseNanos(), nowNanos));
       for (var leaver : step.viewChange().leavers().entrySet()) {
         if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
           tenures.apply(new Evidence.FailureUnproven(leaver.getKey(), nowNanos));
@@ -206,27 +249,16 @@ public final class HeadStart {
         || (lostLease && nowNanos - leaseLostNanos > 3 * step.leaseNanos() / 4);
   }
 
-  /** Returns how many members are silent while their hosts answer. */
-  public int stalledPeers() {
-    return namesOf(SpeakerRecord::isSilent).size();
-  }
-
-  /** Returns the silent members whose hosts answer, so that their announcements would arrive. */
-  public List<String> audible() {
-    return namesOf(
-        peer -> peer.contact() == Contact.STALLED || peer.contact() == Contact.ANSWERING);
-  }
-
-  /** Returns the stalled members whose speakers have not been seen to answer on the segment. */
-  public Set<String> unproven() {
-    return Set.copyOf(namesOf(peer -> peer.contact() == Contact.STALLED));
-  }
-
   /**
    * Records that the speaker of an expected node was heard outside the view. It gets time to merge
    * if this side has no quorum, or if it has a reservation already.
    */
-  public void outsiderHeard(String node, boolean quorum, long nowNanos) {
+  private void outsiderHeard(Membership.Outsider outsider, long nowNanos) {
+    if (!members.mayMerge(outsider) && !isEvictedAlive(outsider.member())) {
+      return;
+    }
+    String node = members.nameOf(outsider.member());
+    boolean quorum = quorums.at(nowNanos).hasQuorum();
     boolean awaited =
         tenures.reservations.hasReconnected()
             || tenures.reservations.has(node::equals, Reason.ABSENT);
@@ -235,9 +267,24 @@ public final class HeadStart {
     }
   }
 
+  /** A member that replies to a hello just after its eviction has not failed. */
+  private boolean isEvictedAlive(MemberId member) {
+    return members.others().isEmpty()
+        && !isolation.mayClaimAlone()
+        && members.nodeOf(member) != null;
+  }
+
+  /** Repeats {@link #derive}, because this speaker may have settled since. */
+  @Override
+  public void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {
+    derive(nowNanos, out);
+  }
+
   /** Follows the descriptions and the time. */
-  public void update(boolean isCutOff, long nowNanos) {
-    if (isCutOff) {
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    hasSettled |= own.effective().settled();
+    if (hasSettled && isolation.isCutOff()) {
       tenures.apply(new Evidence.CutOff(nowNanos));
       nodes.speakers().forEach(SpeakerRecord::observerCutOff);
     } else if (tenures.reservations.hasReconnected() && hasHeardAllAgain()) {
@@ -299,11 +346,14 @@ public final class HeadStart {
         : Instants.earlier(limitNanos, peer.fieldsNanos() + Delays.RESUME_NANOS);
   }
 
-  /** Returns the field that shows the peers that this speaker awaits absent nodes, or null. */
-  public @Nullable List<Byte> field() {
-    return tenures.reservations.has(_ -> true, Reason.RECONNECTED, Reason.ABSENT) ? CUT_OFF : null;
+  /** Shows the peers whether this speaker awaits absent nodes. */
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    boolean awaits = tenures.reservations.has(_ -> true, Reason.RECONNECTED, Reason.ABSENT);
+    sink.accept(FieldCodec.CUT_OFF, awaits ? CUT_OFF : null);
   }
 
+  @Override
   public long deadlineNanos() {
     return deadlineNanos;
   }

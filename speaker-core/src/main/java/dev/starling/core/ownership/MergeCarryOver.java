@@ -1,5 +1,10 @@
 package dev.starling.core.ownership;
 
+import java.util.function.Predicate;
+import dev.starling.core.step.Subscriptions;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.Event;
 import dev.starling.core.Description;
 import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.cluster.MemberTable;
@@ -27,7 +32,7 @@ import java.util.TreeMap;
  * after n1's acknowledgement. The carry-over lasts at most 0.4 s, or 3 s in a pair.
  * SpeakerSuccessionTest and LastOwnerSimTest have such merges.
  */
-public final class MergeCarryOver {
+public final class MergeCarryOver implements ElectionPart {
   /**
    * The longest carry-over with three or more nodes. It ends before the peers stop waiting for this
    * speaker's acknowledgement, and claim the IPs.
@@ -40,31 +45,56 @@ public final class MergeCarryOver {
    */
   private static final long PAIR_LIMIT_NANOS = 3_000_000_000L;
 
+  private final StepContext step;
   private final String node;
   private final MemberTable members;
   private final LocalMemberState own;
   private final Placement placement;
+  private final Predicate<String> isOwnMac;
   private final Set<ServiceIp> ips = new HashSet<>();
   private SortedMap<String, NodeFacts> candidates = new TreeMap<>();
+  private Set<ServiceIp> owned = Set.of();
   private long endNanos = Instants.NEVER;
   private long membersRevision;
   private long revision;
 
   public MergeCarryOver(
-      String node, MemberTable members, LocalMemberState own, Placement placement) {
-    this.node = node;
+      StepContext step, MemberTable members, LocalMemberState own, Placement placement, Predicate<String> isOwnMac) {
+    this.isOwnMac = isOwnMac;
+    this.step = step;
+    node = step.node();
     this.members = members;
     this.own = own;
     this.placement = placement;
   }
 
-  /** Starts at a merge, with the IPs that this speaker owns. */
-  public void begin(Set<ServiceIp> owned, long nowNanos) {
+  @Override
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.ViewInstalled.class,
+        (_, now, _) -> carry(step.viewChange().carriesOver() ? owned : Set.of(), now));
+    on.report(
+        Event.ForeignClaim.class,
+        (it, _, _) -> it.states() && !isOwnMac.test(it.mac()) && releaseInPair(it.ip()));
+  }
+
+  @Override
+  public void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    owned = assignment.owned().keySet();
+  }
+
+  private void carry(Set<ServiceIp> carried, long nowNanos) {
     ips.clear();
-    ips.addAll(owned);
+    ips.addAll(carried);
     long limitNanos = isPair() ? PAIR_LIMIT_NANOS : LIMIT_NANOS;
     endNanos = ips.isEmpty() ? Instants.NEVER : nowNanos + limitNanos;
     membersRevision = -1;
+  }
+
+  /** Repeats {@link #derive}, because this speaker may have settled since. */
+  @Override
+  public void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {
+    derive(nowNanos, out);
   }
 
   /**
@@ -72,15 +102,16 @@ public final class MergeCarryOver {
    * merge. Ends this carry-over once the speaker has settled or lost its lease, another speaker has
    * replaced it, or the time limit has passed.
    */
-  public void update(boolean leased, long nowNanos) {
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
     if (endNanos == Instants.NEVER) {
       return;
     }
-    if (!leased
+    if (!step.hasLease()
         || own.effective().settled()
         || members.isReplaced()
         || Instants.hasCome(endNanos, nowNanos)) {
-      begin(Set.of(), nowNanos);
+      carry(Set.of(), nowNanos);
       revision++;
       return;
     }
@@ -114,7 +145,7 @@ public final class MergeCarryOver {
    * In a pair, releases an IP that a host has announced, because this speaker does not probe for
    * it. Returns whether it did.
    */
-  public boolean releaseInPair(ServiceIp ip) {
+  private boolean releaseInPair(ServiceIp ip) {
     boolean releases = isPair() && ips.remove(ip);
     if (releases) {
       release(placement.standings().together(ip));
@@ -137,6 +168,7 @@ public final class MergeCarryOver {
     return revision;
   }
 
+  @Override
   public long deadlineNanos() {
     return endNanos;
   }

@@ -246,14 +246,15 @@ public final class OwnershipReconciler implements ElectionPart {
   }
 
   /** Runs the election if an input has changed, and returns the latest result. */
-  public Assignment elect(ElectionInputs inputs, long nowNanos, StepEffects out) {
+  public Assignment elect(ElectionInputs inputs, ClaimRules.Others others, long nowNanos, StepEffects out) {
     if (isEstablished() && !own.wanted().settled()) {
       firstClaims.missed();
     }
     long revisions = carryOver.revision() + proxies.revision() + rules.segment().revision();
-    var key = new Key(inputs.facts(), rules.current(inputs, nowNanos), revisions);
+    var key = new Key(inputs.facts(), rules.current(inputs, others, nowNanos), revisions);
     if (!key.equals(lastKey)) {
       lastKey = key;
+      primaryRule = others.primaries();
       apply(vote(inputs, key.rules, nowNanos), inputs, key.rules, nowNanos, out);
     }
     NodeFacts self = inputs.self();
@@ -276,7 +277,7 @@ public final class OwnershipReconciler implements ElectionPart {
             node,
             inputs.facts(),
             table,
-            rules.primaries(),
+            primaryRule,
             (ranking, owner, winner) ->
                 owner.equals(node)
                     ? carryOver.keeps(ranking)
@@ -302,7 +303,6 @@ public final class OwnershipReconciler implements ElectionPart {
     carryOver.release(ballot.lost);
     objections = ballot.objections;
     delays = null;
-    primaryRule = rules.primaries();
     takenOver.removeIf(
         ip ->
             table.serviceOf(ip) == null

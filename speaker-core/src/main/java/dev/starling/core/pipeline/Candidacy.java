@@ -45,7 +45,7 @@ final class Candidacy implements Part {
   private final Placement placement;
   private final FailbackDamping damping;
   private final Describer describer;
-  private final BooleanSupplier isDelayed;
+  private final StartConditions conditions;
   private final StepContext step;
   private final LocalNode local;
   private final MemberTable members;
@@ -62,7 +62,7 @@ final class Candidacy implements Part {
       Placement placement,
       FailbackDamping damping,
       Describer describer,
-      BooleanSupplier isDelayed) {
+      StartConditions conditions) {
     this.step = step;
     this.local = local;
     this.links = links;
@@ -71,7 +71,7 @@ final class Candidacy implements Part {
     this.placement = placement;
     this.damping = damping;
     this.describer = describer;
-    this.isDelayed = isDelayed;
+    this.conditions = conditions;
     members = local.members();
     settling = local.settling();
   }
@@ -120,7 +120,7 @@ final class Candidacy implements Part {
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    boolean waits = (awaitsLinks() && !local.isCandidate()) || isDelayed.getAsBoolean();
+    boolean waits = (awaitsLinks() && !local.isCandidate()) || conditions.delayCandidacy(step.feedback());
     QuorumStatus quorum = quorums.at(nowNanos);
     boolean informed = knowsPeers(nowNanos) && step.hasLease() && restarts.knowsPeers();
     boolean connected =
@@ -188,6 +188,15 @@ final class Candidacy implements Part {
     return !knowsLinks
         && (restarts.isResuming() || !restarts.knowsPeers())
         && !Objects.requireNonNull(step.plan()).links().isEmpty();
+  }
+
+  /**
+   * Whether new claims must still wait after a merge. A peer may answer for its old IPs until it
+   * has acknowledged this speaker's description.
+   */
+  boolean awaitsAcknowledgements() {
+    return step.viewChange().view().isMerge()
+        && (!members.hasAllFields() || local.own().unacknowledged() > 0);
   }
 
   /** Whether all members have described themselves in full, or the wait for that is over. */

@@ -30,9 +30,9 @@ final class Describer implements ElectionPart {
   private final StepContext step;
   private final LinkTable links;
   private final Placement placement;
-  private final Supplier<List<Allotter>> allotters;
+  private final List<Allotter> allotters;
   private final OwnershipReconciler ownership;
-  private final Supplier<List<FieldSource>> fieldSources;
+  private final List<FieldSource> fieldSources;
   private final MemberTable members;
   private final LocalMemberState own;
   private final DescriptionExchange exchange;
@@ -42,9 +42,9 @@ final class Describer implements ElectionPart {
       LocalNode local,
       LinkTable links,
       Placement placement,
-      Supplier<List<Allotter>> allotters,
+      List<Allotter> allotters,
       OwnershipReconciler ownership,
-      Supplier<List<FieldSource>> fieldSources) {
+      List<FieldSource> fieldSources) {
     this.step = step;
     this.links = links;
     this.placement = placement;
@@ -106,21 +106,21 @@ final class Describer implements ElectionPart {
    */
   private void updateStanding(long nowNanos) {
     int room = ExtensionFields.BYTES_MAX;
-    for (FieldSource source : fieldSources.get()) {
+    for (FieldSource source : fieldSources) {
       room -= source.reservedBytes();
     }
-    for (FieldSource source : fieldSources.get()) {
+    for (FieldSource source : fieldSources) {
       room = source.fit(room);
     }
     placement.update(ownership.table().owners(), room, nowNanos);
-    for (Allotter each : allotters.get()) {
+    for (Allotter each : allotters) {
       each.update(room, nowNanos);
     }
   }
 
   private SortedMap<Integer, List<Byte>> fields() {
     SortedMap<Integer, List<Byte>> fields = new TreeMap<>();
-    for (FieldSource source : fieldSources.get()) {
+    for (FieldSource source : fieldSources) {
       source.fields((type, value) -> fields.compute(type, (_, _) -> value));
     }
     return fields;

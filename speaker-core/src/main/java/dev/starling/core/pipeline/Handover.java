@@ -1,5 +1,6 @@
 package dev.starling.core.pipeline;
 
+import dev.starling.core.announce.bgp.BgpAdvertiser;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.Primaries;
@@ -36,7 +37,8 @@ record Handover(
     LocalNode local,
     RestartGrace restarts,
     OwnerTable table,
-    Supplier<List<TrafficKeeper>> keepers,
+    List<TrafficKeeper> keepers,
+    BgpAdvertiser bgp,
     Primaries primaries)
     implements ElectionPart {
   @Override
@@ -50,13 +52,13 @@ record Handover(
     if (drain.isDraining()
         && local.own().effective().draining()
         && !primaries.delaysDrain()
-        && keepers.get().stream().noneMatch(it -> it.delaysDrain(nowNanos))) {
+        && keepers.stream().noneMatch(it -> it.delaysDrain(nowNanos))) {
       drain.handedOver(local.own().missedAcks(), table.unowned(), nowNanos).forEach(out::note);
     }
     if (drain.leaveIfDue(local.members().others().isEmpty(), nowNanos)) {
       out.stopBy(new Effect.Leave());
     } else if (restarts.leaveIfDue(local.exchange(), nowNanos)) {
-      out.stopBy(new Effect.Restart(restarts.state(nowNanos)));
+      out.stopBy(new Effect.Restart(restarts.state(bgp::keptRoutesOf, nowNanos)));
     }
   }
 
@@ -68,7 +70,7 @@ record Handover(
     if (local.drain().isLeaving() && local.drain().leaveAtOnce()) {
       out.stopBy(new Effect.Leave());
     } else if (restarts.leaveAtOnce()) {
-      out.stopBy(new Effect.Restart(restarts.state(nowNanos)));
+      out.stopBy(new Effect.Restart(restarts.state(bgp::keptRoutesOf, nowNanos)));
     }
   }
 

@@ -63,7 +63,7 @@ public final class Inspector {
   public boolean knowsOwners() {
     return isSettled()
         || hasOutlivedPeers()
-        || (parts.waitsAtStart() && parts.restarts.isStandby());
+        || (parts.start.waitsAtStart(parts.feedback()) && parts.restarts.isStandby());
   }
 
   /** Speakers that have ended serve no IP of this one, so no onRelease is due for a short stall. */

@@ -1,5 +1,11 @@
 package dev.starling.core.pipeline;
 
+import dev.starling.core.ownership.ServingConditions;
+import dev.starling.core.ownership.HeadStart;
+import dev.starling.core.announce.l2.SilentOwnerProbe;
+import dev.starling.core.step.Feedback;
+import dev.starling.core.absence.ProxyTable;
+import java.util.ArrayList;
 import dev.starling.core.absence.delay.TakeoverDelays;
 import dev.starling.core.absence.primary.Primaries;
 import dev.starling.core.absence.restart.GraceServiceProbes;
@@ -67,8 +73,8 @@ final class Parts {
   final Primaries primaries;
   final TakeoverDelays delays;
   final OwnershipReconciler ownership;
-  final Continuity continuity;
   final ServiceLists serviceLists;
+  final StartConditions start;
   final Candidacy candidacy;
   final StalePlans stale;
   final ServiceProbes probes;
@@ -80,11 +86,13 @@ final class Parts {
   final StateTracker state;
   final List<Part> all;
   final List<ElectionPart> electionParts;
-  final List<FieldSource> fieldSources;
   final List<Advertiser> advertisers;
-  final List<TrafficKeeper> keepers;
-  private final List<Allotter> allotters;
   private final List<ClaimRuleSource> ruleSources;
+
+  // Some parts visit all others of a kind. These lists are filled once all parts exist.
+  final List<FieldSource> fieldSources = new ArrayList<>();
+  final List<TrafficKeeper> keepers = new ArrayList<>();
+  private final List<Allotter> allotters = new ArrayList<>();
 
   Parts(
       MemberId self,
@@ -104,49 +112,50 @@ final class Parts {
     placement = new Placement(node, members, local.exchange());
     nodes = new NodeRecords(members, step.crashHints(), linkChecks::addressesOf);
     l2 = new L2Advertiser(step, members, table, links, nodes, seed);
-    bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
-    var peers =
-        new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
-    restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers, peers);
-    stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes);
-    var proxies = new ProxyAdvertiser(step, restarts, links, guard, stalls::proxiedIps, stalls::stalledNodes);
-    var carryOver = new MergeCarryOver(node, members, local.own(), placement);
-    primaries = new Primaries(step, local, surroundings());
-    delays = new TakeoverDelays(step, members, table);
-    var rules = newRules();
+    bgp = new BgpAdvertiser(step, local, table, placement.rank(), nodes);
+    restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers);
+    var proxyTable = new ProxyTable();
+    stalls =
+        new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes, proxyTable);
+    var proxies = new ProxyAdvertiser(step, restarts, links, guard, proxyTable, stalls::stalledNodes);
+    var carryOver = new MergeCarryOver(step, members, local.own(), placement, links::hasMac);
+    var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
     ownership =
         new OwnershipReconciler(
             step, local, table, placement, rules, carryOver, proxies, failovers);
-    continuity =
-        new Continuity(step, local, nodes, links, quorums, placement, ownership, carryOver);
+    primaries =
+        new Primaries(
+            step, local, new Primaries.Surroundings(links, linkChecks, placement, ownership, restarts));
+    delays = new TakeoverDelays(step, members, table);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
     stale = new StalePlans(node, members, local.exchange(), ownership);
-    probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
-    damping =
-        new FailbackDamping(step, local, table, placement, restarts::isRestarting, this::shares);
+    probes = new ServiceProbes(step, local, table, placement, restarts::isResuming);
     connections = new Connections(step, members, table, placement.health());
     connections.divideFlowsWith(newBalancing());
+    damping =
+        new FailbackDamping(step, local, table, placement, restarts::isRestarting, connections::shares);
     addresses =
         new HostAddresses(step, placement.health(), links::hasLostCard, List.of(new OwnerRoutes()));
-    describer =
-        new Describer(step, local, links, placement, this::allotters, ownership, this::fields);
-    candidacy = newCandidacy();
-    handover = new Handover(local, restarts, table, this::keepers, primaries);
+    describer = new Describer(step, local, links, placement, allotters, ownership, fieldSources);
+    start = new StartConditions(local, linkChecks, guard, placement, restarts, probes);
+    candidacy =
+        new Candidacy(step, local, links, quorums, restarts, placement, damping, describer, start);
+    handover = new Handover(local, restarts, table, keepers, bgp, primaries);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
-    all = inOrder(rules, proxies);
+    all = inOrder(rules, carryOver, proxies, proxyTable);
     electionParts = ofType(ElectionPart.class);
-    fieldSources = ofType(FieldSource.class);
     advertisers = ofType(Advertiser.class);
-    keepers = ofType(TrafficKeeper.class);
-    allotters = ofType(Allotter.class);
     ruleSources = ofType(ClaimRuleSource.class);
+    fieldSources.addAll(ofType(FieldSource.class));
+    keepers.addAll(ofType(TrafficKeeper.class));
+    allotters.addAll(ofType(Allotter.class));
   }
 
   /**
-   * Lists the parts. Each part sees this step's results of the parts before it, and the previous
-   * step's results of those after it.
+   * Lists the parts. Each part sees this step's results of the parts before it. What it
+   * needs of those after it is in the {@link Feedback}.
    */
-  private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies) {
+  private List<Part> inOrder(ClaimRules rules, MergeCarryOver carryOver, ProxyAdvertiser proxies, ProxyTable proxyTable) {
     return List.of(
         new Recorder(step, local.members(), quorums, restarts, stalls),
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
@@ -165,7 +174,10 @@ final class Parts {
         placement,
         new Connectivity(step, local, nodes, links, linkChecks, quorums, restarts, bgp),
         nodes,
-        continuity,
+        new SilentOwnerProbe(step.node(), local.own(), nodes, quorums, table, links),
+        new HeadStart(step, local, nodes, quorums, table),
+        carryOver,
+        new ServingConditions(step, local, nodes, quorums, placement),
         serviceLists,
         candidacy,
         new EvenSpread(step, local, placement, ownership, restarts::isAnyUnderWay, this::isCalm),
@@ -177,6 +189,7 @@ final class Parts {
         new OutsideClaims(local.members(), table, nodes),
         l2,
         proxies,
+        proxyTable,
         bgp,
         new ProviderRoutes(step, local, ownership, restarts::isInGrace),
         connections,
@@ -192,79 +205,30 @@ final class Parts {
     return all.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  private Primaries.Surroundings surroundings() {
-    return new Primaries.Surroundings(links, linkChecks, placement, () -> ownership, restarts);
-  }
-
-  private ClaimRules newRules() {
-    return new ClaimRules(
-        step,
-        local.members(),
-        guard,
-        placement,
-        table.reservations,
-        l2.segment(),
-        new ClaimRules.Others(
-            () -> ruleSources, () -> probes.awaitingRules(), delays::rule, primaries::rule));
-  }
-
   private Balancing newBalancing() {
-    var admission = new Admission(placement.rank(), probes, damping::delays);
+    var admission = new Admission(placement.rank(), probes, step);
     var graces = new Graces(restarts::isInGrace, restarts::revision);
     return new Balancing(step.node(), local.members(), table, connections, admission, graces);
   }
 
-  private Candidacy newCandidacy() {
-    BooleanSupplier delayed = () -> (awaitsChecks() && !local.isCandidate()) || waitsAtStart();
-    return new Candidacy(
-        step, local, links, quorums, restarts, placement, damping, describer, delayed);
+  /** Collects the facts that flow from later parts to earlier ones. */
+  Feedback feedback() {
+    return new Feedback(
+        stalls.isAnyPeerSilent(),
+        stalls.arePeersLate(),
+        stale.delaysCandidacy(),
+        connections.delaysCandidacy(),
+        bgp.announced(),
+        damping.delays().stream().map(it -> new Feedback.Delayed(it.node(), it.service())).toList());
   }
 
-  /**
-   * Whether a speaker that is no candidate yet must wait: for its first link checks, for earlier
-   * quorum leases to end, or to learn whether its plan is out of date.
-   */
-  private boolean awaitsChecks() {
-    return linkChecks.isPending() || guard.delaysCandidacy() || stale.delaysCandidacy();
-  }
-
-  /**
-   * Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel.
-   */
-  boolean waitsAtStart() {
-    return placement.awaitsFirstResults()
-        || restarts.delaysCandidacy()
-        // Each description renews the tables, so withdrawing a candidacy for them would never end.
-        || (connections.delaysCandidacy() && !local.isCandidate())
-        || probes.delaysCandidacy();
-  }
-
-  private List<TrafficKeeper> keepers() {
-    return keepers;
-  }
-
-  private List<Allotter> allotters() {
-    return allotters;
-  }
-
-  private List<FieldSource> fields() {
-    return fieldSources;
-  }
-
-  private boolean isRestartAwaited(String node) {
-    return restarts.isAwaited(node);
-  }
-
-  private Shares shares() {
-    return connections.shares();
-  }
-
-  private boolean isAnyPeerStalled() {
-    return stalls.isAnyPeerSilent();
-  }
-
-  private boolean arePeersLate() {
-    return stalls.arePeersLate();
+  /** Collects the claim rules of the parts above the election, once they have prepared it. */
+  ClaimRules.Others rules() {
+    return new ClaimRules.Others(
+        ruleSources.stream().map(ClaimRuleSource::claimRule).toList(),
+        probes.awaitingRules(),
+        delays.rule(),
+        primaries.rule());
   }
 
   /** Whether the group has a quorum, and no speaker restarts or stalls. */
@@ -272,7 +236,7 @@ final class Parts {
     return quorums.at(nowNanos).hasQuorum()
         && guard.verdict() == UniqueGuard.Verdict.FREE
         && !restarts.isAnyUnderWay()
-        && !stalls.isAnyPeerSilent();
+        && !step.feedback().anyPeerStalled();
   }
 
   private boolean isIdle() {

@@ -130,11 +130,14 @@ public final class Pipeline {
       part.begin(nowNanos);
     }
     if (isRunning()) {
+      step.feedBack(parts.feedback());
       derive(nowNanos, out);
       ElectionInputs inputs = electionInputs(nowNanos);
       Assignment assignment = elect(inputs, nowNanos, out);
+      step.feedBack(parts.feedback());
       gate.withhold(assignment, inputs, nowNanos, out);
       emit(assignment, nowNanos, out);
+      step.feedBack(parts.feedback());
       step.finish();
     } else if (!local.drain().hasLeft()) {
       parts.handover.leaveIfAsked(nowNanos, out);
@@ -180,7 +183,7 @@ public final class Pipeline {
       facts.remove(step.node());
     }
     boolean described =
-        parts.candidacy.knowsPeers(nowNanos) && !parts.continuity.awaitsAcknowledgements();
+        parts.candidacy.knowsPeers(nowNanos) && !parts.candidacy.awaitsAcknowledgements();
     return new ElectionInputs(
         facts,
         facts.get(step.node()),
@@ -204,7 +207,7 @@ public final class Pipeline {
         Instants.earlier(
             parts.quorums.expiryNanos(inputs.quorum()),
             inputs.described() ? Instants.NEVER : step.descriptionsDueNanos());
-    return parts.ownership.elect(inputs, nowNanos, out);
+    return parts.ownership.elect(inputs, parts.rules(), nowNanos, out);
   }
 
   private void emit(Assignment assignment, long nowNanos, StepEffects out) {

@@ -22,6 +22,7 @@ public final class StepContext {
   private final long leaseNanos;
   private final ListeningClock listening = new ListeningClock();
   private final CrashHints crashHints = new CrashHints(listening);
+  private Feedback feedback = Feedback.NONE;
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
   private long descriptionsDueNanos;
@@ -94,6 +95,15 @@ public final class StepContext {
     }
     viewChange = change;
     viewIsNew = true;
+  }
+
+  public void feedBack(Feedback next) {
+    feedback = next;
+  }
+
+  /** Returns what the later parts of a step tell the earlier ones. */
+  public Feedback feedback() {
+    return feedback;
   }
 
   /** Ends a step that has run all stages. */

@@ -62,7 +62,7 @@ public final class Primaries implements ElectionPart, FieldSource {
       LinkTable links,
       LinkChecks linkChecks,
       Placement placement,
-      Supplier<OwnershipReconciler> ownership,
+      OwnershipReconciler ownership,
       RestartGrace restarts) {}
 
   private final StepContext step;
@@ -168,7 +168,7 @@ public final class Primaries implements ElectionPart, FieldSource {
     replicas.plan(plan);
     declarations.await(!replicas.all().isEmpty());
     // An edit may give onClaim to a service whose IPs this node has.
-    inherited = Set.copyOf(around.ownership.get().owned());
+    inherited = Set.copyOf(around.ownership.owned());
     changed = true;
   }
 
@@ -327,7 +327,7 @@ public final class Primaries implements ElectionPart, FieldSource {
             step.node(),
             Objects.requireNonNull(inputs),
             step.hasLease(),
-            around.ownership.get(),
+            around.ownership,
             around.links,
             around.linkChecks);
     replicas.all().forEach(it -> peers.addHolders(it.state().memory(), nowNanos));

@@ -62,11 +62,14 @@ final class HandBack {
     return Instants.hasCome(deadlineNanos(), nowNanos) && retain((_, _) -> false);
   }
 
-  void addTo(SortedMap<String, Map<ServiceIp, MacAddress>> table) {
+  /** Returns the answers by link. */
+  Map<String, Map<ServiceIp, MacAddress>> answers() {
+    Map<String, Map<ServiceIp, MacAddress>> table = new TreeMap<>();
     answers.forEach(
         (ip, answer) ->
             answer.byLink.forEach(
                 (link, mac) -> table.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, mac)));
+    return table;
   }
 
   long deadlineNanos() {

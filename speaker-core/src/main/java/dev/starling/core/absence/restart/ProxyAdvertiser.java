@@ -1,5 +1,6 @@
 package dev.starling.core.absence.restart;
 
+import dev.starling.core.absence.ProxyTable;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
@@ -46,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * allow one owner also allow one proxy, and n2 decides alone when the grace ends and it takes the
  * IP itself. n2 answers only after n1's kernel has replied to a probe. It sends from its own MAC
  * address, so that no switch learns n1 on the wrong port.
- *
- * <p>Each link has one table of such answers, so this class also publishes those for stalled peers.
  */
 public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final String node;
@@ -58,9 +57,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final UniqueGuard guard;
   private final HandBack handBack = new HandBack();
 
-  /** The answers for stalled peers, which share the table of each link. */
-  private final Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled;
-
+  private final ProxyTable table;
   private final Supplier<Set<String>> stalledNodes;
   private Set<String> silentProxies = Set.of();
 
@@ -71,8 +68,6 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private Map<ServiceIp, List<String>> answered = Map.of();
 
   private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
-  private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
-  private Map<String, Map<ServiceIp, MacAddress>> lastStalled = Map.of();
   private Map<ServiceIp, Assignment.Proxy> lastProxies = Map.of();
   private long election;
   private long revision;
@@ -85,10 +80,10 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       RestartGrace grace,
       LinkTable links,
       UniqueGuard guard,
-      Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled,
+      ProxyTable table,
       Supplier<Set<String>> stalledNodes) {
     this.stalledNodes = stalledNodes;
-    this.stalled = stalled;
+    this.table = table;
     this.guard = guard;
     this.step = step;
     node = step.node();
@@ -229,11 +224,11 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       adopt(assignment, listening.at(nowNanos));
     }
     stale |= handBack.expire(nowNanos);
-    if (stale || !stalled.get().equals(lastStalled)) {
+    if (stale) {
       stale = false;
-      publish(out);
+      table.set(ProxyTable.Cause.HAND_BACK, handBack.answers());
+      table.set(ProxyTable.Cause.RESTART, answers());
     }
-    lastStalled = stalled.get();
     for (InGrace each : grace.absent.all()) {
       each.probes.probe(each.node(), listening.at(nowNanos), out);
     }
@@ -248,7 +243,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
           && service != null
           && !(service.unique() && guard.isSparse())) {
         handBack.begin(
-            ip, Objects.requireNonNull(lastProxies.get(ip)).owner(), published, nowNanos);
+            ip, Objects.requireNonNull(lastProxies.get(ip)).owner(), table.published(), nowNanos);
       }
     }
     lastProxies = next.proxies();
@@ -306,10 +301,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
         && !service.isDelivered();
   }
 
-  private void publish(StepEffects out) {
-    SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
-    stalled.get().forEach((link, ips) -> next.put(link, new TreeMap<>(ips)));
-    handBack.addTo(next);
+  private Map<String, Map<ServiceIp, MacAddress>> answers() {
+    Map<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
     for (InGrace each : grace.absent.all()) {
       each.answered = new HashSet<>();
       for (ServiceIp ip : each.proxies().keySet()) {
@@ -322,9 +315,6 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
         }
       }
     }
-    if (!next.equals(published)) {
-      published = next;
-      out.frame(new Effect.PublishProxies(next));
-    }
+    return next;
   }
 }

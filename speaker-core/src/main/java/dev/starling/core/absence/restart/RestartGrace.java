@@ -69,7 +69,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
 
   private final StepContext step;
   private final OwnerTable table;
-  private final Peers evidence;
   private final FailoverTracker failovers;
   private final LocalNode self;
   private final MemberTable members;
@@ -93,18 +92,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
   private int bytesMax;
   private @Nullable List<Byte> field;
 
-  /**
-   * What other parts know of the peers.
-   *
-   * @param anyStalled whether a peer is stalled
-   * @param allLate whether the peers have just fallen silent together
-   * @param keptRoutes finds the IPs whose routes outlast a node's restart, with their weights
-   */
-  public record Peers(
-      BooleanSupplier anyStalled,
-      BooleanSupplier allLate,
-      Function<String, Map<ServiceIp, Integer>> keptRoutes) {}
-
   public RestartGrace(
       StepContext step,
       LocalNode self,
@@ -112,14 +99,12 @@ public final class RestartGrace implements RoutinePart, FieldSource {
       OwnerTable table,
       LinkChecks linkChecks,
       Placement placement,
-      FailoverTracker failovers,
-      Peers evidence) {
+      FailoverTracker failovers) {
     this.step = step;
     this.table = table;
     this.linkChecks = linkChecks;
     this.placement = placement;
     this.failovers = failovers;
-    this.evidence = evidence;
     this.self = self;
     members = self.members();
     own = new OwnRestart(members, self.drain());
@@ -223,7 +208,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
   /** Brings the graces up to date, before the speaker describes itself. */
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    boolean cutOff = self.isolation().isCutOff() || evidence.allLate.getAsBoolean();
+    boolean cutOff = self.isolation().isCutOff() || step.feedback().allPeersLate();
     if (peers.update(members)) {
       peersRevision += absent.all().isEmpty() ? 0 : 1;
       resumption.declared(peers);
@@ -241,7 +226,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
                 step.leaseNanos(),
                 step.listening().at(nowNanos),
                 out),
-        evidence.anyStalled.getAsBoolean(),
+        step.feedback().anyPeerStalled(),
         nowNanos,
         out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
@@ -257,8 +242,12 @@ public final class RestartGrace implements RoutinePart, FieldSource {
         : new KernelProbes.Witnesses(known.witnesses(), known.reach() == Reach.WITNESS);
   }
 
-  /** Returns the state for the next speaker. One that has not settled passes on what it got. */
-  public RestartState state(long nowNanos) {
+  /**
+   * Returns the state for the next speaker. One that has not settled passes on what it got.
+   *
+   * @param keptRoutes finds the IPs whose routes outlast a node's restart, with their weights
+   */
+  public RestartState state(Function<String, Map<ServiceIp, Integer>> keptRoutes, long nowNanos) {
     if (!resumption.hasSettled()) {
       RestartState restored = resumption.stored();
       return restored == null
@@ -276,7 +265,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
               peer.macs(),
               peer.addresses(),
               owned.getOrDefault(peer.node(), List.of()),
-              evidence.keptRoutes.apply(peer.node())));
+              keptRoutes.apply(peer.node())));
     }
     return new RestartState(
         Instants.after(nowNanos, own.graceMillis()),
@@ -366,12 +355,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
   public void released(String node, StepEffects out) {
     recordService(step.arrivedNanos());
     absent.stoppedServing(member -> member.node() == MemberId.hash(node), out);
-  }
-
-  /** Whether the node is within the grace of a planned restart. */
-  public boolean isAwaited(String node) {
-    InGrace known = absent.get(node);
-    return known != null && known.departure().planned();
   }
 
   /** Whether this speaker is to end now, and to leave its addresses and routes in place. */

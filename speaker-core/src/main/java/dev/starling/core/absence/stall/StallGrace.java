@@ -1,5 +1,6 @@
 package dev.starling.core.absence.stall;
 
+import dev.starling.core.absence.ProxyTable;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
@@ -76,6 +77,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   private final EvictionSigns eviction;
   private final StallTerms terms;
   private final StallProxies proxies;
+  private final ProxyTable proxyTable;
 
   private @Nullable OutageCheck outage;
   private @Nullable ElectionInputs conditions;
@@ -90,7 +92,9 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
       LinkChecks linkChecks,
       UniqueGuard guard,
       RestartGrace restarts,
-      NodeRecords nodes) {
+      NodeRecords nodes,
+      ProxyTable proxyTable) {
+    this.proxyTable = proxyTable;
     this.nodes = nodes;
     this.step = step;
     this.members = members;
@@ -107,11 +111,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   /** Whether a speaker may lose its lease and stay a member. */
   public boolean isActive() {
     return terms.policy().graceNanos() > 0;
-  }
-
-  /** Returns, by link, the MAC address to answer with; the same map until that may have changed. */
-  public Map<String, Map<ServiceIp, MacAddress>> proxiedIps() {
-    return proxies.answers();
   }
 
   @Override
@@ -289,6 +288,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     history.update(assignment.owners(), nowNanos);
     elected = assignment;
     watchSilentPeers(nowNanos, out);
+    proxyTable.set(ProxyTable.Cause.STALL, proxies.answers());
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.starling.core.announce.bgp;
 
+import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
@@ -67,7 +68,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   private final DescriptionExchange exchange;
   private final LocalRank rank;
   private final PeerReports peers;
-  private final Predicate<String> restarts;
+  private final NodeRecords nodes;
   private final RouteSelection selection;
   private final MedLevel level = new MedLevel();
   private final RouteComparison comparison = new RouteComparison();
@@ -113,17 +114,16 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   /**
    * Creates an advertiser without routes.
    *
-   * @param restarts tests whether an absent node is within the grace of a planned restart
    */
   public BgpAdvertiser(
       StepContext step,
       LocalNode self,
       OwnerTable table,
       LocalRank rank,
-      Predicate<String> restarts) {
+      NodeRecords nodes) {
     this.step = step;
     this.table = table;
-    this.restarts = restarts;
+    this.nodes = nodes;
     members = self.members();
     exchange = self.exchange();
     this.rank = rank;
@@ -180,8 +180,9 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
     silent = ips;
   }
 
-  public boolean announces(ServiceIp ip) {
-    return selection.announced().contains(ip);
+  /** Returns the IPs that this node announces to routers. The set is immutable. */
+  public Set<ServiceIp> announced() {
+    return selection.announced();
   }
 
   /** Whether a router can learn a route of this node. Static BFD is down on a standby by design. */
@@ -208,7 +209,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
             !established.isEmpty());
 
     followFirstSession(nowNanos);
-    level.died(peers.update(restarts), nowNanos);
+    level.died(peers.update(nodes::isInPlannedRestart), nowNanos);
     if (fromFile) {
       comparison.update(peers, nowNanos);
     }

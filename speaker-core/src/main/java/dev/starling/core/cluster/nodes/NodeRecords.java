@@ -1,5 +1,6 @@
 package dev.starling.core.cluster.nodes;
 
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
@@ -85,6 +86,11 @@ public final class NodeRecords implements Part {
     List<SpeakerRecord> all = new ArrayList<>();
     byHash.values().forEach(each -> all.addAll(each.speakers.values()));
     return all;
+  }
+
+  /** Returns the nodes of the {@link #speakers} that pass the test. */
+  public List<String> namesOf(Predicate<SpeakerRecord> test) {
+    return speakers().stream().filter(test).map(it -> members.nameOf(it.member)).toList();
   }
 
   @Override
@@ -194,6 +200,12 @@ public final class NodeRecords implements Part {
   public @Nullable InGrace grace(String node) {
     NodeRecord record = byName.get(node);
     return record == null ? null : record.grace;
+  }
+
+  /** Whether the node is within the grace of a planned restart. */
+  public boolean isInPlannedRestart(String node) {
+    InGrace grace = grace(node);
+    return grace != null && grace.departure().planned();
   }
 
   public void setGrace(String node, @Nullable InGrace grace) {

@@ -1,5 +1,7 @@
 package dev.starling.core.connections.balance;
 
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.Feedback;
 import dev.starling.core.health.serviceprobe.ServiceProbes;
 import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.ownership.placement.LocalRank;
@@ -18,13 +20,12 @@ import java.util.function.Supplier;
  *
  * @param rank this node's health and other demotions
  * @param probes the tests of this node's services and rules
- * @param delays returns the failback delays of all members
  */
 public record Admission(
-    LocalRank rank, ServiceProbes probes, Supplier<List<FailbackDelay>> delays) {
+    LocalRank rank, ServiceProbes probes, StepContext step) {
   /** Whether the node waits out a delay after repeated failures, for this service or for all. */
   boolean isDamped(String node, String service) {
-    for (FailbackDelay each : delays.get()) {
+    for (Feedback.Delayed each : step.feedback().failbackDelays()) {
       if (each.node().equals(node)
           && (each.service().isEmpty() || each.service().equals(service))) {
         return true;
@@ -40,6 +41,6 @@ public record Admission(
         probes.isProving(),
         probes.awaitsDataPlane(),
         probes.dataPlane().keepsNewFlows(),
-        delays.get());
+        step.feedback().failbackDelays());
   }
 }

@@ -62,7 +62,6 @@ public final class ServiceProbes implements RoutinePart {
   private final LocalNode local;
   private final OwnerTable table;
   private final LocalRank rank;
-  private final Predicate<ServiceIp> routes;
   private final Predicate<ServiceIp> served;
   private final BooleanSupplier resuming;
   private final Rounds rounds;
@@ -133,7 +132,6 @@ public final class ServiceProbes implements RoutinePart {
   /**
    * Creates the part.
    *
-   * @param routes tests whether this node announces an IP to routers
    * @param resuming tests whether this host has kept its traffic through a restart of the speaker
    */
   public ServiceProbes(
@@ -141,7 +139,6 @@ public final class ServiceProbes implements RoutinePart {
       LocalNode local,
       OwnerTable table,
       Placement placement,
-      Predicate<ServiceIp> routes,
       BooleanSupplier resuming) {
     this.resuming = resuming;
     this.step = step;
@@ -150,7 +147,6 @@ public final class ServiceProbes implements RoutinePart {
     rank = placement.rank();
     served =
         ip -> placement.inherited().contains(ip) || (local.isCandidate() && !isServedElsewhere(ip));
-    this.routes = routes;
     rounds = new Rounds(step.node(), local.members(), table, served);
   }
 
@@ -314,7 +310,7 @@ public final class ServiceProbes implements RoutinePart {
   private boolean isServedElsewhere(ServiceIp ip) {
     return table.rankings().containsKey(ip)
         ? !table.owners().getOrDefault(ip, step.node()).equals(step.node())
-        : !routes.test(ip);
+        : !step.feedback().routed().contains(ip);
   }
 
   /** Begins the trials of some IPs. {@link #isProving} is true until they have ended. */

@@ -52,23 +52,17 @@ public final class Placement implements Part, FieldSource {
   private final String node;
   private final MemberTable members;
   private final DescriptionExchange exchange;
-  private final LocalHealth health = new LocalHealth();
-  private final LocalRank rank = new LocalRank(health);
-  private final RoleChecks roleChecks = new RoleChecks();
-  private final Pauses pauses = new Pauses(rank);
+  private final PeerStandings peers;
+  private final CheckResults checks;
+  private final LocalHealth health;
+  private final LocalRank rank;
   private final LocalStanding local;
   private final UnacknowledgedStandings own = new UnacknowledgedStandings();
   private final ClaimDelays delays = new ClaimDelays();
   private final RulesComparison comparison = new RulesComparison();
-  private final PeerField<Standing> declared =
-      new PeerField<>(FieldCodec.STANDING, this::parse, Standing.NEUTRAL);
-  private final PeerField<Seniority> seniorities =
-      new PeerField<>(FieldCodec.SENIORITY, Seniority::parse, Seniority.UNDECLARED);
-  private SortedMap<String, Standing> peers = new TreeMap<>();
   private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
   private final Set<ServiceIp> owned = new HashSet<>();
-  private Map<String, Holds.Peer> holders = Map.of();
   private Set<ServiceIp> inherited = Set.of();
   private Standings standings = Standings.NONE;
   private long membersRevision = -1;
@@ -87,7 +81,6 @@ public final class Placement implements Part, FieldSource {
 
   private boolean managesAddresses;
   private boolean fromFile;
-  private SeverityCodec codec = SeverityCodec.HOSTS;
   private boolean ownIsStale;
   private boolean standingsAreStale;
 
@@ -95,6 +88,10 @@ public final class Placement implements Part, FieldSource {
     this.node = node;
     this.members = members;
     this.exchange = exchange;
+    peers = new PeerStandings(members);
+    checks = new CheckResults(members, peers, this::has);
+    health = checks.health;
+    rank = checks.rank;
     local = new LocalStanding(node, rank);
   }
 
@@ -116,51 +113,27 @@ public final class Placement implements Part, FieldSource {
   @Override
   public void derive(long nowNanos, StepEffects out) {
     var role = new HealthChallenges.Role(node, candidate, owners, inherited, own.latest().held());
-    if (roleChecks.hasDoubts()) {
-      for (Event result : roleChecks.advance(this::has, this::passesOnAPeer, candidate, nowNanos)) {
-        health.handle(pauses.filter(result), nowNanos);
-      }
-    }
-    pauses.advance(role, nowNanos, out);
-    health.challenges.advance(members, declared, role, nowNanos, out);
+    checks.advance(role, nowNanos, out);
   }
 
   private boolean has(ServiceIp ip) {
     return owned.contains(ip) || inherited.contains(ip);
   }
 
-  /** A starting speaker declares itself healthy before its first results, so it does not count. */
-  private boolean passesOnAPeer(ServiceIp ip) {
-    declared.update(members);
-    for (MemberId member : members.others()) {
-      Standing.Entry entry = declared.of(members.nameOf(member)).entries().get(ip);
-      if (entry != null
-          && entry.bid().health() != ServiceHealth.EXCLUDED
-          && members.descriptionOf(member).settled()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Follows the plans, the merges and the results of the health checks. */
   @Override
   public void subscribe(Subscriptions on) {
     on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
-    on.change(Event.HealthChanged.class, (it, now, _) -> passToHealth(it, now));
-    on.change(Event.ChecksRan.class, (it, now, _) -> passToHealth(it, now));
-    on.change(Event.AddressesRefused.class, (it, now, _) -> passToHealth(it, now));
-    on.change(Event.Paused.class, (it, now, _) -> passToHealth(it, now));
+    on.change(Event.HealthChanged.class, (it, now, _) -> checks.handle(it, now));
+    on.change(Event.ChecksRan.class, (it, now, _) -> checks.handle(it, now));
+    on.change(Event.AddressesRefused.class, (it, now, _) -> checks.handle(it, now));
+    on.change(Event.Paused.class, (it, now, _) -> checks.handle(it, now));
     on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
   }
 
   @Override
   public void begin(long nowNanos) {
     health.endFirstWaitIfDue(nowNanos);
-  }
-
-  private void passToHealth(Event event, long nowNanos) {
-    health.handle(pauses.filter(roleChecks.filter(event, this::has)), nowNanos);
   }
 
   private void viewInstalled(View view, long nowNanos) {
@@ -174,12 +147,12 @@ public final class Placement implements Part, FieldSource {
   }
 
   private void plan(Event.PlanChanged changed, long nowNanos) {
-    passToHealth(changed, nowNanos);
+    checks.handle(changed, nowNanos);
     rank.plan(changed.placement());
     local.plan(changed);
     managesAddresses = !changed.addresses().isEmpty();
     fromFile = changed.fromFile();
-    codec = SeverityCodec.of(changed);
+    peers.plan(changed);
     hasServices = !changed.plan().services().isEmpty();
     used = !changed.placement().equals(PlacementRules.NONE);
     shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
@@ -210,7 +183,7 @@ public final class Placement implements Part, FieldSource {
 
   /** Whether a peer holds an IP that this node has the senior hold on. */
   public boolean outranks(String peer, ServiceIp ip) {
-    Holds.Peer holder = holders.get(peer);
+    Holds.Peer holder = peers.holders().get(peer);
     return holder != null && local.holds.outranks(holder, ip);
   }
 
@@ -315,19 +288,14 @@ public final class Placement implements Part, FieldSource {
       names.remove(node);
       names.removeIf(name -> !members.sharesServicesWith(name));
       names.removeIf(
-          name -> peers.getOrDefault(name, Standing.NEUTRAL).digest() == own.latest().digest());
+          name -> peers.of(name).digest() == own.latest().digest());
     }
     return names;
   }
 
   /** Returns the IPs that a peer holds by a failback time, or has in its allotment. */
   public List<ServiceIp> heldBy(String peer) {
-    Standing standing = peers.getOrDefault(peer, Standing.NEUTRAL);
-    SortedSet<ServiceIp> ips = new TreeSet<>(standing.held());
-    standing.allotment().generations().keySet().stream()
-        .filter(standing.allotment()::has)
-        .forEach(ip -> ips.add(ip));
-    return List.copyOf(ips);
+    return peers.heldBy(peer);
   }
 
   /** Whether an owner keeps IPs by declaring them: for a failback time, or in its allotment. */
@@ -356,52 +324,16 @@ public final class Placement implements Part, FieldSource {
     inherited = ips;
   }
 
-  private @Nullable Standing parse(List<Byte> field) {
-    return Standing.parse(codec, field);
-  }
-
   private void readPeers() {
-    declared.update(members);
-    SortedMap<String, Standing> next = new TreeMap<>(declared.byNode());
-    List<Standing> settled = new ArrayList<>();
-    SortedSet<String> absent = new TreeSet<>(peers.keySet());
-    for (MemberId member : members.others()) {
-      Standing standing = next.get(members.nameOf(member));
-      absent.remove(members.nameOf(member));
-      if (members.descriptionOf(member).settled() && standing != null) {
-        settled.add(standing);
-      }
-    }
-    if (!wasCandidate) {
-      settled.reversed().forEach(peer -> local.keys.adoptFromPeer(peer::hashKey));
-    }
-    // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
-    absent.retainAll(members.knownNodes());
-    absent.forEach(name -> next.put(name, peers.getOrDefault(name, Standing.NEUTRAL).withoutIps()));
-    boolean changed = !next.equals(peers);
+    boolean changed = peers.update();
     standingsAreStale |= changed;
     ownIsStale |= changed;
-    peers = next;
-
-    readHolders();
-  }
-
-  private void readHolders() {
-    seniorities.update(members);
-    Map<String, Holds.Peer> next = new TreeMap<>();
-    boolean allSettled = members.hasAllFields();
-    for (MemberId member : members.others()) {
-      String name = members.nameOf(member);
-      boolean settled = members.descriptionOf(member).settled();
-      allSettled &= settled;
-      SortedSet<ServiceIp> held = peers.getOrDefault(name, Standing.NEUTRAL).held();
-      if (!held.isEmpty()) {
-        next.put(name, new Holds.Peer(held, seniorities.of(name), settled));
-      }
+    if (!wasCandidate) {
+      peers.settled().reversed().forEach(peer -> local.keys.adoptFromPeer(peer::hashKey));
     }
-    holders = next;
     ownIsStale |=
-        local.holds.observe(List.copyOf(next.values()), allSettled) && local.hasFailback();
+        local.holds.observe(List.copyOf(peers.holders().values()), peers.areAllSettled())
+            && local.hasFailback();
   }
 
   /** Returns the IPs that this node must not claim yet, although it may win them. */
@@ -413,7 +345,7 @@ public final class Placement implements Part, FieldSource {
   public Standings standings() {
     if (standingsAreStale) {
       standingsAreStale = false;
-      standings = new Standings(node, own.all(), peers, shared, fromFile);
+      standings = new Standings(node, own.all(), peers.byNode(), shared, fromFile);
     }
     return standings;
   }
@@ -439,7 +371,7 @@ public final class Placement implements Part, FieldSource {
   /** Returns the pauses, and why the placement settings are not in full effect. */
   @Override
   public List<Problem> problems() {
-    return Stream.concat(pauses.problems().stream(), ruleProblems().stream()).toList();
+    return Stream.concat(checks.pauses.problems().stream(), ruleProblems().stream()).toList();
   }
 
   private List<Problem> ruleProblems() {
@@ -448,11 +380,8 @@ public final class Placement implements Part, FieldSource {
 
   @Override
   public long deadlineNanos() {
-    long next = Instants.earlier(health.deadlineNanos(), delays.deadlineNanos());
-    next = Instants.earlier(next, health.challenges.deadlineNanos());
+    long next = Instants.earlier(checks.deadlineNanos(), delays.deadlineNanos());
     next = Instants.earlier(next, comparison.deadlineNanos());
-    next = Instants.earlier(next, pauses.deadlineNanos());
-    next = Instants.earlier(next, roleChecks.deadlineNanos());
     return Instants.earlier(next, Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
   }
 }
