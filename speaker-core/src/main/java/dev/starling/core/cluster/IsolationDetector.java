@@ -2,6 +2,7 @@ package dev.starling.core.cluster;
 
 import static dev.starling.core.step.time.Instants.NEVER;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
@@ -254,7 +255,7 @@ public final class IsolationDetector {
     }
     Predicate<LinkState> proven = link -> answered.test(link.name()) || isProvenByLeave(link);
     List<String> probed = witness.update(needed, uplinks, proven, nowNanos);
-    probed.forEach(link -> effects.add(new Effect.AskWitness(link)));
+    probed.forEach(link -> effects.add(OwnLinks.askSettingsWitnesses(link)));
     updateCutOff((group.alone() || !group.leased()) && !witness.answers(), nowNanos);
     // A lost carrier needs no wait for a reply.
     cutOff |= group.alone() && uplinks.areAllDown();

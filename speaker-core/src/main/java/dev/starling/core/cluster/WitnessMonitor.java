@@ -79,8 +79,11 @@ final class WitnessMonitor {
     return probing;
   }
 
+  /** Takes the last reply on a link. One from before the probes began says nothing of the fault. */
   void heard(long arrivedNanos) {
-    if (isDiscarded(arrivedNanos) || (heard && arrivedNanos - heardNanos < 0)) {
+    if (isDiscarded(arrivedNanos)
+        || (heard && arrivedNanos - heardNanos <= 0)
+        || (probing && arrivedNanos - probingSinceNanos < 0)) {
       return;
     }
     heard = true;

@@ -1,5 +1,7 @@
 package dev.starling.core.pipeline;
 
+import dev.starling.core.LinkState;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Event;
 import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.announce.bgp.BgpAdvertiser;
@@ -70,7 +72,7 @@ final class Connectivity implements RoutinePart, FieldSource {
     linkChecks.subscribe(on);
     on.change(Event.PlanChanged.class, (it, _, _) -> isolation.plan(it.plan(), it.linkPolicy()));
     on.report(Event.ProbeAnswered.class, (it, now, _) -> answered(it, now));
-    on.report(Event.WitnessHeard.class, (it, now, _) -> witnessHeard(it.link(), now));
+    on.report(Event.WitnessHeard.class, (_, _, _) -> !isolation.isIdle());
     on.change(
         Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider().member(), now));
     on.change(Event.ViewInstalled.class, (_, now, _) -> viewInstalled(step.viewChange(), now));
@@ -80,22 +82,8 @@ final class Connectivity implements RoutinePart, FieldSource {
   /** Returns whether the isolation detector needs the reply. {@link #advance} judges the link. */
   private boolean answered(Event.ProbeAnswered reply, long nowNanos) {
     isolation.neighbourAnswered(reply);
-    // A witness's reply to a link check counts for the isolation detector too. The capture reports
-    // only one reply of a witness in 100 ms, so the detector's own may be dropped.
-    // An idle detector gets none: the fault that it must judge later may follow this reply.
-    if (linkChecks.answered(reply, step.listeningAtArrival(nowNanos)) && !isolation.isIdle()) {
-      isolation.witnessHeard(step.listeningAtArrival(nowNanos));
-    }
+    linkChecks.answered(reply, step.listeningAtArrival(nowNanos));
     return !isolation.isIdle();
-  }
-
-  /** Returns whether the isolation detector needs the reply. */
-  private boolean witnessHeard(String link, long nowNanos) {
-    boolean needed = !isolation.isIdle() && !linkChecks.isFarSide(link);
-    if (needed) {
-      isolation.witnessHeard(step.listeningAtArrival(nowNanos));
-    }
-    return needed;
   }
 
   private void outsiderHeard(MemberId member, long nowNanos) {
@@ -170,6 +158,15 @@ final class Connectivity implements RoutinePart, FieldSource {
   }
 
   private void checkIsolation(boolean alone, long nowNanos, StepEffects out) {
+    // An idle detector gets no reply: the fault that it must judge later may follow that.
+    if (!isolation.isIdle()) {
+      for (LinkState link : links.uplinks().links()) {
+        OwnLinks.Reply reply = linkChecks.replyForAllLinks(link.name(), step.ownLinks());
+        if (reply != null) {
+          isolation.witnessHeard(reply.listeningNanos());
+        }
+      }
+    }
     MemberTable members = local.members();
     var state =
         new IsolationDetector.GroupState(

@@ -22,6 +22,7 @@ public final class StepContext {
   private final long leaseNanos;
   private final ListeningClock listening = new ListeningClock();
   private final CrashHints crashHints = new CrashHints(listening);
+  private final OwnLinks ownLinks = new OwnLinks();
   private Feedback feedback = Feedback.NONE;
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
@@ -68,10 +69,36 @@ public final class StepContext {
             crashHints.refute(it.member());
           }
         });
+    subscribeToLinks(on);
     on.change(Event.PlanChanged.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.LeaseChanged.class, (it, _, _) -> leaseChanged(it.held()));
     on.change(Event.RestartConfigured.class, (it, _, _) -> restartGraceNanos = it.graceNanos());
     on.change(Event.StallConfigured.class, (it, _, _) -> stallGraceNanos = it.graceNanos());
+  }
+
+  /** A witness's reply changes no fact by itself. The part that waits for it subscribes too. */
+  private void subscribeToLinks(Subscriptions on) {
+    on.change(Event.LinkAddressed.class, (it, _, _) -> ownLinks.addressed(it));
+    on.change(
+        Event.LinkSeen.class,
+        (it, _, _) -> {
+          // A link that a service names may return without new addresses.
+          if (!it.link().present() && (plan == null || !plan.links().contains(it.link().name()))) {
+            ownLinks.removed(it.link().name());
+          }
+        });
+    on.report(
+        Event.ProbeAnswered.class,
+        (it, now, _) -> {
+          ownLinks.answered(it, new OwnLinks.Reply(arrivedNanos, listeningAtArrival(now)));
+          return false;
+        });
+    on.report(
+        Event.WitnessHeard.class,
+        (it, now, _) -> {
+          ownLinks.heard(it.link(), new OwnLinks.Reply(arrivedNanos, listeningAtArrival(now)));
+          return false;
+        });
   }
 
   private void leaseChanged(boolean held) {
@@ -128,6 +155,10 @@ public final class StepContext {
 
   public ListeningClock listening() {
     return listening;
+  }
+
+  public OwnLinks ownLinks() {
+    return ownLinks;
   }
 
   public CrashHints crashHints() {

@@ -99,7 +99,7 @@ public final class Primaries implements ElectionPart, FieldSource {
     this.step = step;
     this.local = local;
     this.around = around;
-    probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks);
+    probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks, step.ownLinks());
     peers = new KnownPeers(step, local.members(), probes);
     terms = new StoredTerms(step.node());
     fences = new Fences(step.node());
@@ -111,26 +111,20 @@ public final class Primaries implements ElectionPart, FieldSource {
   @Override
   public void subscribe(Subscriptions on) {
     on.change(
-        Event.LinkAddressed.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
-    on.change(Event.LinkSeen.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
+        Event.LinkAddressed.class, (it, now, _) -> probes.record(it, now));
+    on.change(Event.LinkSeen.class, (it, now, _) -> probes.record(it, now));
 
     // The replies to probes wait for the next tick.
     on.report(
-        Event.WitnessHeard.class,
-        (it, now, _) -> {
-          probes.record(it, step.arrivedNanos(), now);
-          return false;
-        });
-    on.report(
         Event.ProbeAnswered.class,
         (it, now, _) -> {
-          probes.record(it, step.arrivedNanos(), now);
+          probes.record(it, now);
           return false;
         });
     on.report(
         Event.PrimaryReported.class,
         (it, now, out) -> {
-          probes.record(it, step.arrivedNanos(), now);
+          probes.record(it, now);
           reported(it.report(), now, out);
           return changed;
         });

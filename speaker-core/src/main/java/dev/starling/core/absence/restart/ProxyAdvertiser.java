@@ -127,7 +127,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private boolean probeAnswered(Event.ProbeAnswered reply, long nowNanos) {
     for (InGrace each : grace.absent.all()) {
       boolean first = each.probes.macOn(reply.link()) == null;
-      if (each.probes.answered(reply, step.listeningAtArrival(nowNanos), listening.at(nowNanos))) {
+      if (each.probes.answered(reply, listening.at(nowNanos))) {
         each.lastHeardNanos = step.arrivedNanos();
         stale |= first;
       }

@@ -220,7 +220,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     absent.update(
         each ->
             each.probes.review(
-                this::witnessesOn,
+                new KernelProbes.Witnesses(step.ownLinks(), this::reachesWitnessOn),
                 cutOff,
                 missLimit,
                 step.leaseNanos(),
@@ -235,11 +235,9 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     waits.update(honoured.keySet(), nowNanos);
   }
 
-  private KernelProbes.Witnesses witnessesOn(String link) {
+  private boolean reachesWitnessOn(String link) {
     LinkEvidence known = linkChecks.evidence().get(link);
-    return known == null
-        ? new KernelProbes.Witnesses(List.of(), /* answer= */ false)
-        : new KernelProbes.Witnesses(known.witnesses(), known.reach() == Reach.WITNESS);
+    return known != null && known.reach() == Reach.WITNESS;
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.starling.core.absence.stall;
 
+import java.util.Set;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.health.linkcheck.LinkEvidence;
@@ -28,7 +30,8 @@ final class OutageCheck {
   private static final int ROUNDS_MAX = 3 * ROUNDS_PER_TIMEOUT;
 
   private final long gapNanos;
-  private final Map<String, LinkEvidence> links;
+  private final OwnLinks own;
+  private final Set<String> links;
   private int rounds;
   private long firstProbeNanos;
   private long dueNanos;
@@ -40,21 +43,27 @@ final class OutageCheck {
    *
    * @param startNanos when the first probe is due
    */
-  OutageCheck(SortedMap<String, LinkEvidence> links, long timeoutNanos, long startNanos) {
-    this.links = links;
+  OutageCheck(OwnLinks own, SortedMap<String, LinkEvidence> links, long timeoutNanos, long startNanos) {
+    this.own = own;
+    this.links = links.keySet();
     gapNanos = timeoutNanos / ROUNDS_PER_TIMEOUT;
     boolean witnessed =
         !links.isEmpty() && links.values().stream().allMatch(it -> it.reach() == Reach.WITNESS);
     dueNanos = witnessed ? startNanos : Instants.NEVER;
   }
 
-  /** The first reply of a witness ends the check. Returns whether this reply did. */
-  boolean answered(Event.ProbeAnswered reply, long arrivedNanos) {
-    LinkEvidence link = links.get(reply.link());
-    boolean asked = rounds > 0 && arrivedNanos - firstProbeNanos >= 0;
-    boolean ends = asked && link != null && link.witnesses().contains(reply.target()) && end();
-    answeredNanos = ends ? arrivedNanos : answeredNanos;
-    return ends;
+  /** Ends the check if a witness has replied on the link since the first probe, and says so. */
+  boolean endIfAnswered(String link) {
+    OwnLinks.Reply reply = own.lastReply(link);
+    if (reply == null
+        || rounds == 0
+        || !links.contains(link)
+        || reply.listeningNanos() - firstProbeNanos < 0
+        || !end()) {
+      return false;
+    }
+    answeredNanos = reply.listeningNanos();
+    return true;
   }
 
   /** Whether a witness has ended the check before {@code nanos}. */
@@ -78,9 +87,7 @@ final class OutageCheck {
     if (!Instants.hasCome(dueNanos, nowNanos)) {
       return false;
     }
-    links.forEach(
-        (name, link) ->
-            link.witnesses().forEach(ip -> out.frame(new Effect.ProbeLink(name, ip, null))));
+    links.forEach(link -> own.ask(link, out));
     firstProbeNanos = rounds == 0 ? nowNanos : firstProbeNanos;
     rounds++;
     dueNanos = rounds < ROUNDS_MAX ? nowNanos + gapNanos : Instants.NEVER;

@@ -253,8 +253,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   }
 
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
-    long arrivedNanos = step.listeningAtArrival(nowNanos);
-    if (outage != null && outage.answered(reply, arrivedNanos) && !silent.isEmpty()) {
+    if (outage != null && outage.endIfAnswered(reply.link()) && !silent.isEmpty()) {
       out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
     }
     for (SilentPeer peer : silent.values()) {
@@ -330,7 +329,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     long startNanos = step.listening().at(nowNanos) - shortestNanos + step.leaseNanos() / 4;
     if (outage == null || outage.wasAnsweredBefore(startNanos)) {
       startNanos = Instants.later(startNanos, step.listening().at(nowNanos));
-      outage = new OutageCheck(linkChecks.evidence(), step.leaseNanos(), startNanos);
+      outage = new OutageCheck(step.ownLinks(), linkChecks.evidence(), step.leaseNanos(), startNanos);
     }
     // A lost carrier is evident without a probe.
     if (linkChecks.evidence().isEmpty() && outage.end()) {

@@ -25,9 +25,7 @@ final class DeadHostCheck {
   private static final long WITNESS_NANOS = 1_000_000_000L;
 
   private long witnessedUntilNanos = Instants.NEVER;
-  private List<ServiceIp> probed = List.of();
-  private long probedNanos;
-  private boolean answered;
+  private long askedNanos = Instants.NEVER;
   private boolean hostIsDead;
 
   /** Whether the witness counted in the last call, and so has done so until this one. */
@@ -38,11 +36,7 @@ final class DeadHostCheck {
 
   /** Whether the witness has been probed, because the host has missed probes. */
   boolean isRunning() {
-    return !probed.isEmpty();
-  }
-
-  void answered(Event.ProbeAnswered reply, long arrivedNanos) {
-    answered |= probed.contains(reply.target()) && arrivedNanos - probedNanos >= 0;
+    return askedNanos != Instants.NEVER;
   }
 
   /**
@@ -58,7 +52,7 @@ final class DeadHostCheck {
       int limit,
       long nowNanos,
       StepEffects out) {
-    boolean counts = cutOff || witnesses.answer();
+    boolean counts = cutOff || witnesses.answerOn().test(link);
     if (counts || witnessCounted) {
       witnessedUntilNanos = nowNanos + WITNESS_NANOS;
     }
@@ -66,13 +60,12 @@ final class DeadHostCheck {
     boolean witnessed =
         witnessedUntilNanos != Instants.NEVER && !Instants.hasCome(witnessedUntilNanos, nowNanos);
     if (monitor.unanswered() < MISSES) {
-      probed = List.of();
-      answered = false;
-    } else if (probed.isEmpty() && witnessed) {
-      probed = witnesses.addresses();
-      probedNanos = nowNanos;
-      probed.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
+      askedNanos = Instants.NEVER;
+    } else if (!isRunning() && witnessed && !witnesses.links().witnesses(link).isEmpty()) {
+      askedNanos = nowNanos;
+      witnesses.links().ask(link, out);
     }
+    boolean answered = isRunning() && witnesses.links().hasReplySince(link, askedNanos);
     doubtful = answered ? doubtful : monitor.unanswered();
     if (!monitor.isSilent(answered ? Math.max(limit, doubtful + MISSES) : limit, nowNanos)) {
       hostIsDead = false;

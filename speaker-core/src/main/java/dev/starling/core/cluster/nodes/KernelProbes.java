@@ -1,5 +1,7 @@
 package dev.starling.core.cluster.nodes;
 
+import java.util.function.Predicate;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.step.StepEffects;
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * busy.
  */
 public final class KernelProbes {
-  /** The witnesses of a local link, and whether one of them answers. */
-  public record Witnesses(List<ServiceIp> addresses, boolean answer) {}
+  /** This host's links, and a test whether the link checks have a witness that answers on one. */
+  public record Witnesses(OwnLinks links, Predicate<String> answerOn) {}
 
   private record OnLink(HostMonitor monitor, DeadHostCheck check) {}
 
@@ -65,13 +67,9 @@ public final class KernelProbes {
   }
 
   /** Takes a reply, and returns whether it is the host's. */
-  public boolean answered(Event.ProbeAnswered reply, long arrivedNanos, long nowNanos) {
+  public boolean answered(Event.ProbeAnswered reply, long nowNanos) {
     OnLink on = links.get(reply.link());
-    if (on == null) {
-      return false;
-    }
-    on.check.answered(reply, arrivedNanos);
-    return on.monitor.answered(reply, nowNanos);
+    return on != null && on.monitor.answered(reply, nowNanos);
   }
 
   public void echoed() {
@@ -91,7 +89,7 @@ public final class KernelProbes {
    * @param misses how many unanswered probes on a link mean a dead host
    */
   public void review(
-      Function<String, Witnesses> witnesses,
+      Witnesses witnesses,
       boolean cutOff,
       int misses,
       long timeoutNanos,
@@ -104,7 +102,7 @@ public final class KernelProbes {
     for (var each : links.entrySet()) {
       String link = each.getKey();
       OnLink on = each.getValue();
-      on.check.review(link, on.monitor, witnesses.apply(link), cutOff, misses, nowNanos, out);
+      on.check.review(link, on.monitor, witnesses, cutOff, misses, nowNanos, out);
       dead |= on.check.isHostDead();
     }
   }

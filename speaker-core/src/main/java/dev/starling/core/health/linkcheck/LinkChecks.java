@@ -1,5 +1,6 @@
 package dev.starling.core.health.linkcheck;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.ServicePlan;
@@ -107,12 +108,12 @@ public final class LinkChecks {
     stale = true;
   }
 
-  /** Takes a reply with its arrival on the listening clock; returns whether it is a witness's. */
-  public boolean answered(Event.ProbeAnswered reply, long arrivedNanos) {
+  /** Takes a reply with its arrival on the listening clock. */
+  public void answered(Event.ProbeAnswered reply, long arrivedNanos) {
     ServiceLink link = links.get(reply.link());
-    return link != null
-        && link.path.answered(reply.target(), reply.mac(), arrivedNanos)
-        && !link.witnessProvesOnlyThis();
+    if (link != null) {
+      link.path.answered(reply.target(), reply.mac(), arrivedNanos);
+    }
   }
 
   private void seen(LinkState state) {
@@ -302,10 +303,18 @@ public final class LinkChecks {
                 link -> (link.isBound() || link.name.equals(name)) && link.hasOtherEvidence());
   }
 
-  /** Whether the witness of this link leaves a tie to the {@link BindLinkWitness}. */
-  public boolean isFarSide(String name) {
+  /**
+   * Returns the last reply of a witness on this link that also counts for the other links. There is
+   * none on a link that leaves a tie to the {@link BindLinkWitness}.
+   */
+  public OwnLinks.@Nullable Reply replyForAllLinks(String name, OwnLinks own) {
     ServiceLink link = links.get(name);
-    return link != null && link.isFarSide();
+    if (link != null && link.isFarSide()) {
+      return null;
+    }
+    return link == null || link.witnessProvesOnlyThis()
+        ? own.lastReplyOfSettings(name)
+        : own.lastReply(name);
   }
 
   /** Returns the links of a lone speaker on which the witness and the peers have fallen silent. */

@@ -23,7 +23,12 @@ final class NeighbourProbe {
   /** The unanswered probes that mean silence. */
   static final int TRIES = 3;
 
-  private final String link;
+  /** Makes the probe of a neighbour, by unicast if its MAC address is given. */
+  interface Prober {
+    Effect probe(ServiceIp neighbour, @Nullable MacAddress mac);
+  }
+
+  private final Prober prober;
   private List<ServiceIp> targets = List.of();
   private @Nullable ServiceIp responder;
   private @Nullable MacAddress responderMac;
@@ -35,8 +40,8 @@ final class NeighbourProbe {
   private long dueNanos = NEVER;
   private int turn;
 
-  NeighbourProbe(String link) {
-    this.link = link;
+  NeighbourProbe(Prober prober) {
+    this.prober = prober;
   }
 
   boolean hasTargets() {
@@ -136,15 +141,15 @@ final class NeighbourProbe {
     outstanding = true;
     ServiceIp known = responder;
     if (known != null && misses == 0) {
-      out.send(new Effect.ProbeLink(link, known, responderMac));
+      out.send(prober.probe(known, responderMac));
       return;
     }
     // The neighbour may have a new MAC address, as after the failover of a router.
     ServiceIp first = known == null ? nextInTurn() : known;
-    out.send(new Effect.ProbeLink(link, first, null));
+    out.send(prober.probe(first, null));
     if (targets.size() > 1) {
       ServiceIp second = nextInTurn();
-      out.send(new Effect.ProbeLink(link, second.equals(first) ? nextInTurn() : second, null));
+      out.send(prober.probe(second.equals(first) ? nextInTurn() : second, null));
     }
   }
 

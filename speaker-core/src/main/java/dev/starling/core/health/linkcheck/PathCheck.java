@@ -2,6 +2,8 @@ package dev.starling.core.health.linkcheck;
 
 import static dev.starling.core.step.time.Instants.NEVER;
 
+import dev.starling.core.Effect;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkAddress;
@@ -81,8 +83,8 @@ final class PathCheck {
   }
 
   PathCheck(String link) {
-    witnesses = new NeighbourProbe(link);
-    peers = new NeighbourProbe(link);
+    witnesses = new NeighbourProbe((ip, mac) -> OwnLinks.probe(link, ip, mac));
+    peers = new NeighbourProbe((ip, mac) -> new Effect.ProbeLink(link, ip, mac));
   }
 
   Reach reach() {
@@ -156,21 +158,18 @@ final class PathCheck {
         name, addresses, reach(), everAnswered, challenge, peerProof.given, witnessProof.given);
   }
 
-  /** Handles a reply, and returns whether it came from a witness. */
-  boolean answered(ServiceIp from, MacAddress mac, long arrivedNanos) {
+  void answered(ServiceIp from, MacAddress mac, long arrivedNanos) {
     boolean lately = verifiedNanos == NEVER || arrivedNanos - verifiedNanos >= 0;
     if (peers.answered(from, mac)) {
       everAnswered = true;
       peerAnsweredLately |= lately;
       peerProof.given = peerProof.asked;
     }
-    if (!witnesses.answered(from, mac)) {
-      return false;
+    if (witnesses.answered(from, mac)) {
+      everAnswered = true;
+      witnessAnsweredLately |= lately;
+      witnessProof.given = witnessProof.asked;
     }
-    everAnswered = true;
-    witnessAnsweredLately |= lately;
-    witnessProof.given = witnessProof.asked;
-    return true;
   }
 
   /** The link is down. A switch may give it a carrier long before it forwards again. */

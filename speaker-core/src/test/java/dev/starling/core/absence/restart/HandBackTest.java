@@ -39,8 +39,6 @@ class HandBackTest {
   }
 
   private Map<ServiceIp, MacAddress> answers() {
-    SortedMap<String, Map<ServiceIp, MacAddress>> table = new TreeMap<>();
-    handBack.addTo(table);
-    return table.getOrDefault("eth0", Map.of());
+    return handBack.answers().getOrDefault("eth0", Map.of());
   }
 }

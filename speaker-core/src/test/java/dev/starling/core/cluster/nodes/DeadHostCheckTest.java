@@ -2,6 +2,7 @@ package dev.starling.core.cluster.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
@@ -19,7 +20,7 @@ class DeadHostCheckTest {
   private static final ServiceIp HOST = ServiceIp.of("192.0.2.11");
   private static final ServiceIp GATEWAY = ServiceIp.of("192.0.2.1");
   private static final MacAddress MAC = new MacAddress(0x020000000001L);
-  private static final Witnesses WITNESSED = new Witnesses(List.of(GATEWAY), true);
+  private static final List<ServiceIp> WITNESSED = List.of(GATEWAY);
 
   @Test
   void aSilentHostIsDeadIfTheWitnessAnswers() {
@@ -38,11 +39,14 @@ class DeadHostCheckTest {
 
   @Test
   void withoutAWitnessTheMissedProbesDecide() {
-    assertThat(probesUntilDead(new Witnesses(List.of(), false), false, 0)).isEqualTo(MISSES);
+    assertThat(probesUntilDead(List.of(), false, 0)).isEqualTo(MISSES);
   }
 
   private static @Nullable Integer probesUntilDead(
-      Witnesses evidence, boolean witnessAnswers, long ageNanos) {
+      List<ServiceIp> witnesses, boolean witnessAnswers, long ageNanos) {
+    var links = new OwnLinks();
+    links.addressed(new Event.LinkAddressed("eth0", List.of(), witnesses));
+    var evidence = new Witnesses(links, _ -> !witnesses.isEmpty());
     var check = new DeadHostCheck();
     var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS, 0);
     for (int probes = 0; probes < 200; probes++) {
@@ -53,7 +57,8 @@ class DeadHostCheckTest {
         return probes;
       }
       if (witnessAnswers && out.all().contains(new Effect.ProbeLink("eth0", GATEWAY, null))) {
-        check.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC), now - ageNanos);
+        var when = new OwnLinks.Reply(now - ageNanos, now - ageNanos);
+        links.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC), when);
       }
       monitor.probe(now, out);
     }

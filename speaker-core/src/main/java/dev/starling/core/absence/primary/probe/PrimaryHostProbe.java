@@ -38,7 +38,7 @@ public final class PrimaryHostProbe {
   /** A card behind a router counts as reachable until it has missed this many tests. */
   private static final int MISSES_MAX = 3;
 
-  private final OwnLinks links;
+  private final TieLinks links;
   private @Nullable ServiceIp address;
   private @Nullable List<ProbedCard> cards;
   private Set<MacAddress> macs = Set.of();
@@ -49,7 +49,7 @@ public final class PrimaryHostProbe {
   private long answersUntilNanos;
   private long hearsUntilNanos;
 
-  PrimaryHostProbe(OwnLinks links, long nowNanos) {
+  PrimaryHostProbe(TieLinks links, long nowNanos) {
     this.links = links;
     answersUntilNanos = nowNanos;
     hearsUntilNanos = nowNanos;
@@ -123,7 +123,7 @@ public final class PrimaryHostProbe {
   void probe(List<Long> messages, long nowNanos, List<Echo> echoes, StepEffects out) {
     for (ServiceIp target : targets()) {
       messages.forEach(message -> echoes.add(new Echo(target, null, message, nowNanos)));
-      OwnLink link = hearsUs(nowNanos) ? null : links.linkTo(target);
+      TieLink link = hearsUs(nowNanos) ? null : links.linkTo(target);
       if (link != null) {
         out.send(new Effect.ProbeLink(link.name, target, null));
         for (ServiceIp witness : link.witnesses()) {

@@ -1,5 +1,6 @@
 package dev.starling.core.absence.primary.probe;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
@@ -73,7 +74,7 @@ public final class PrimaryHostProbes {
   /** The message of this host's ordinary echoes, by which a peer knows it at any source address. */
   private final long signature;
 
-  private final OwnLinks links;
+  private final TieLinks links;
   private final SortedMap<String, PrimaryHostProbe> hosts = new TreeMap<>();
   private Map<String, ServiceIp> addresses = Map.of();
 
@@ -86,9 +87,9 @@ public final class PrimaryHostProbes {
   private int noticeRounds;
   private int nextNotice;
 
-  public PrimaryHostProbes(String node, LinkTable table, LinkChecks checks) {
+  public PrimaryHostProbes(String node, LinkTable table, LinkChecks checks, OwnLinks own) {
     signature = MemberId.hash(node);
-    links = new OwnLinks(table, checks);
+    links = new TieLinks(table, checks, own);
   }
 
   /** Returns the probe of a peer, which begins with the first call. */
@@ -107,8 +108,8 @@ public final class PrimaryHostProbes {
     links.plan(changed);
   }
 
-  public void record(Event event, long arrivedNanos, long nowNanos) {
-    links.record(event, arrivedNanos);
+  public void record(Event event, long nowNanos) {
+    links.record(event);
     switch (event) {
       case Event.PrimaryReported(PrimaryReport.Configured configured) -> {
         addresses = configured.peers();

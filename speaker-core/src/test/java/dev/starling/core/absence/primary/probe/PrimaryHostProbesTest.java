@@ -2,6 +2,7 @@ package dev.starling.core.absence.primary.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
 import dev.starling.core.announce.l2.LinkTable;
@@ -22,23 +23,29 @@ class PrimaryHostProbesTest {
   private static final ServiceIp ROUTER = ServiceIp.of("192.0.2.1");
 
   private final MemberTable members = new MemberTable(MemberId.of("n1", 1), "n1");
-  private final OwnLinks links =
-      new OwnLinks(new LinkTable(), new LinkChecks("n1", members, new OwnerTable()));
+  private final OwnLinks own = new OwnLinks();
+  private final TieLinks links =
+      new TieLinks(new LinkTable(), new LinkChecks("n1", members, new OwnerTable()), own);
 
-  private void address(String link, ServiceIp own, ServiceIp witness) {
-    links.record(
-        new Event.LinkAddressed(link, List.of(new LinkAddress(own, 24)), List.of(witness)), 0);
+  private void address(String link, ServiceIp ip, ServiceIp witness) {
+    var event = new Event.LinkAddressed(link, List.of(new LinkAddress(ip, 24)), List.of(witness));
+    own.addressed(event);
+    links.record(event);
   }
+
+  private long nowNanos;
 
   /** Probes for a second, in which only the witnesses of these links answer. */
   private Witness probe(String... answering) {
-    links.witnessed().forEach(link -> link.beginProbes(0));
-    for (long now = 0; now <= SECOND_NANOS; now += PrimaryHostProbes.TICK_NANOS) {
+    long startNanos = nowNanos + PrimaryHostProbes.TICK_NANOS;
+    nowNanos = startNanos + SECOND_NANOS;
+    links.witnessed().forEach(link -> link.beginProbes(startNanos));
+    for (long now = startNanos; now <= nowNanos; now += PrimaryHostProbes.TICK_NANOS) {
       long sent = now;
       links.witnessed().forEach(link -> link.probe(sent, new StepEffects()));
-      Arrays.stream(answering).forEach(link -> links.record(new Event.WitnessHeard(link), sent));
+      Arrays.stream(answering).forEach(link -> own.heard(link, new OwnLinks.Reply(sent, sent)));
     }
-    return links.witness(SECOND_NANOS);
+    return links.witness(nowNanos);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.starling.core.absence.primary.probe;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
@@ -15,13 +16,13 @@ import java.util.List;
  * <p>When a pair splits, a host may be or become the primary only while its witnesses answer
  * without a break. Suppose that n1's cable is pulled. The link loses its addresses and routes, and
  * so its witness. If n1 then counted as a host without a witness, it would stay the primary while
- * n2 is promoted. So the link keeps its last addresses and witnesses.
+ * n2 is promoted. So the link keeps its last addresses, and goes on counting in a tie.
  *
  * <p>A witness that is gone for good would block every tie. It is therefore <i>excused</i> after 3
  * s of silence, but only while this host has a quorum, so that the peers learn of it. See {@code
  * PrimaryHostProbesTest.aSilentWitnessIsExcusedOnlyWhileThePeersAreThere}.
  */
-final class OwnLink {
+final class TieLink {
   /** A reply counts this long. */
   private static final long FRESH_NANOS = 300_000_000L;
 
@@ -32,26 +33,29 @@ final class OwnLink {
   private static final long BREAK_NANOS = 1_000_000_000L;
 
   private static final int BREAK_PROBES = 6;
-  private static final int WITNESSES_MAX = 4;
 
   /** A witness that is silent this long while the peers are there is left out of later ties. */
   private static final long EXCUSE_NANOS = 3_000_000_000L;
 
   final String name;
+  private final OwnLinks own;
   boolean present = true;
   private List<LinkAddress> addresses = List.of();
-  private List<ServiceIp> witnesses = List.of();
 
   /** Whether the witness counts in a tie. */
   private boolean witnessed;
 
   private long excusedNanos = Instants.NEVER;
 
-  private long heardNanos;
-  private boolean heard;
+  private long begunNanos;
+
+  /** The arrival of the reply after which {@link #misses} are counted. */
+  private long countedFromNanos = Instants.NEVER;
+
   private int misses;
 
-  OwnLink(String name) {
+  TieLink(String name, OwnLinks own) {
+    this.own = own;
     this.name = name;
   }
 
@@ -63,10 +67,7 @@ final class OwnLink {
   void configure(Event.LinkAddressed next, boolean starting) {
     List<LinkAddress> global = next.addresses().stream().filter(it -> !it.isLinkLocal()).toList();
     addresses = global.isEmpty() ? addresses : global;
-    if (!next.witnesses().isEmpty()) {
-      witnessed |= starting;
-      witnesses = next.witnesses().stream().limit(WITNESSES_MAX).toList();
-    }
+    witnessed |= starting && !next.witnesses().isEmpty();
   }
 
   /** Decides, while the speaker has a quorum, whether the witness counts in the next tie. */
@@ -93,7 +94,7 @@ final class OwnLink {
   }
 
   List<ServiceIp> witnesses() {
-    return witnesses;
+    return own.witnesses(name);
   }
 
   List<ServiceIp> ips() {
@@ -106,32 +107,37 @@ final class OwnLink {
 
   /** Forgets earlier replies, which do not show who is cut off now. */
   void beginProbes(long nowNanos) {
-    heardNanos = nowNanos;
-    heard = false;
+    begunNanos = nowNanos;
     misses = 0;
   }
 
-  void heard(long arrivedNanos) {
-    if (arrivedNanos - heardNanos >= 0) {
-      heardNanos = arrivedNanos;
-      heard = true;
-      misses = 0;
-    }
+  /** Returns when the last reply since {@link #beginProbes} arrived, or {@link Instants#NEVER}. */
+  private long heardNanos() {
+    OwnLinks.Reply reply = own.lastReply(name);
+    return reply == null || reply.nanos() - begunNanos < 0 ? Instants.NEVER : reply.nanos();
+  }
+
+  /** Returns how many probes have been sent since the last reply was read. */
+  private int misses() {
+    return heardNanos() == countedFromNanos ? misses : 0;
   }
 
   /** Probes the witnesses, unless they have just answered a probe of another part. */
   void probe(long nowNanos, StepEffects out) {
-    if (!heard || nowNanos - heardNanos >= PrimaryHostProbes.TICK_NANOS) {
-      misses = Math.min(misses + 1, BREAK_PROBES + 1);
-      witnesses.forEach(witness -> out.send(new Effect.ProbeLink(name, witness, null)));
+    long heardNanos = heardNanos();
+    if (heardNanos == Instants.NEVER || nowNanos - heardNanos >= PrimaryHostProbes.TICK_NANOS) {
+      misses = Math.min(misses() + 1, BREAK_PROBES + 1);
+      countedFromNanos = heardNanos;
+      own.ask(name, out);
     }
   }
 
   Witness witness(long nowNanos) {
-    long gapNanos = nowNanos - heardNanos;
-    if (gapNanos >= BREAK_NANOS && misses > BREAK_PROBES) {
+    long heardNanos = heardNanos();
+    long gapNanos = nowNanos - (heardNanos == Instants.NEVER ? begunNanos : heardNanos);
+    if (gapNanos >= BREAK_NANOS && misses() > BREAK_PROBES) {
       return Witness.SILENT;
     }
-    return heard && gapNanos <= FRESH_NANOS ? Witness.ANSWERS : Witness.LATE;
+    return heardNanos != Instants.NEVER && gapNanos <= FRESH_NANOS ? Witness.ANSWERS : Witness.LATE;
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.core.absence.primary.probe;
 
+import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
@@ -33,15 +34,17 @@ import org.jspecify.annotations.Nullable;
  * <p>The host also declares an address on each link ({@link #cards}), so that its peers take it for
  * dead only if it is silent on all of them.
  */
-final class OwnLinks {
+final class TieLinks {
   private final LinkTable table;
   private final LinkChecks checks;
-  private final SortedMap<String, OwnLink> links = new TreeMap<>();
+  private final OwnLinks own;
+  private final SortedMap<String, TieLink> links = new TreeMap<>();
   private Set<ServiceIp> serviceIps = Set.of();
   private @Nullable ServiceIp bind;
   private boolean starting = true;
 
-  OwnLinks(LinkTable table, LinkChecks checks) {
+  TieLinks(LinkTable table, LinkChecks checks, OwnLinks own) {
+    this.own = own;
     this.table = table;
     this.checks = checks;
   }
@@ -52,21 +55,13 @@ final class OwnLinks {
     changed.plan().services().forEach(service -> serviceIps.addAll(service.ips()));
   }
 
-  void record(Event event, long arrivedNanos) {
+  void record(Event event) {
     switch (event) {
       case Event.LinkAddressed next ->
-          links.computeIfAbsent(next.link(), OwnLink::new).configure(next, starting);
+          links.computeIfAbsent(next.link(), name -> new TieLink(name, own)).configure(next, starting);
       case Event.LinkSeen(LinkState state) when links.containsKey(state.name()) -> {
         links.get(state.name()).present = state.present();
-        links.values().removeIf(OwnLink::isForgotten);
-      }
-      case Event.WitnessHeard(String name) when links.containsKey(name) ->
-          links.get(name).heard(arrivedNanos);
-      case Event.ProbeAnswered(String name, ServiceIp target, _) -> {
-        OwnLink link = links.get(name);
-        if (link != null && link.witnesses().contains(target)) {
-          link.heard(arrivedNanos);
-        }
+        links.values().removeIf(TieLink::isForgotten);
       }
       default -> {}
     }
@@ -75,7 +70,7 @@ final class OwnLinks {
   /** The set of witnesses changes only with a quorum, so that the peers learn of it. */
   void review(boolean hasMajority, long nowNanos) {
     starting &= !hasMajority;
-    for (OwnLink link : links.values()) {
+    for (TieLink link : links.values()) {
       LinkEvidence evidence = checks.evidence().get(link.name);
       if (hasMajority) {
         link.review(evidence != null && evidence.reach() == Reach.WITNESS, nowNanos);
@@ -83,13 +78,13 @@ final class OwnLinks {
         link.keep();
       }
     }
-    links.values().removeIf(OwnLink::isForgotten);
+    links.values().removeIf(TieLink::isForgotten);
   }
 
   /** Returns one address of each link that has the heartbeats, a service or a witness. */
   List<ProbedCard> cards() {
     List<ProbedCard> cards = new ArrayList<>();
-    for (OwnLink link : links.values()) {
+    for (TieLink link : links.values()) {
       if (isBound(link) || link.isWitnessed() || table.isNamed(link.name)) {
         link.ips().stream()
             .filter(ip -> !serviceIps.contains(ip))
@@ -106,7 +101,7 @@ final class OwnLinks {
     return cards.stream().limit(ProbedCard.COUNT_MAX).toList();
   }
 
-  private boolean isBound(OwnLink link) {
+  private boolean isBound(TieLink link) {
     return bind != null && link.ips().contains(bind);
   }
 
@@ -117,7 +112,7 @@ final class OwnLinks {
 
   /** Returns the ways to a neighbour that need no route; none if a router lies between. */
   List<OnLink> waysTo(ServiceIp neighbour, Set<MacAddress> macs) {
-    OwnLink link = linkTo(neighbour);
+    TieLink link = linkTo(neighbour);
     if (link == null) {
       return List.of();
     }
@@ -129,12 +124,12 @@ final class OwnLinks {
   }
 
   /** Returns the link on whose segment the address is, or null if a router lies between. */
-  @Nullable OwnLink linkTo(ServiceIp ip) {
+  @Nullable TieLink linkTo(ServiceIp ip) {
     return links.values().stream().filter(it -> it.isNeighbour(ip)).findFirst().orElse(null);
   }
 
-  Stream<OwnLink> witnessed() {
-    return links.values().stream().filter(OwnLink::isWitnessed);
+  Stream<TieLink> witnessed() {
+    return links.values().stream().filter(TieLink::isWitnessed);
   }
 
   /** Returns the state of the worst witness. */
