@@ -50,6 +50,10 @@ final class MixedFault {
   }
 
   boolean endsTheSpeaker() {
+    return endsTheSpeaker(kind);
+  }
+
+  static boolean endsTheSpeaker(FaultKind kind) {
     return ENDING.contains(kind);
   }
 

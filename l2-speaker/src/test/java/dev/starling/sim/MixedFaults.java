@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.histories.script.FaultKind;
 import dev.starling.histories.script.Kind;
 import dev.starling.histories.script.SimulatedKind;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class MixedFaults {
 
   void begin(MixedFault fault) {
     MixedHost host = fault.host;
-    cluster.say("== " + describe(fault));
+    cluster.report("== " + describe(fault));
     all.add(fault);
     active.add(fault);
     switch (fault.kind) {
@@ -102,7 +103,7 @@ final class MixedFaults {
 
   private void end(MixedFault fault) {
     MixedHost host = fault.host;
-    cluster.say("== end of " + describe(fault));
+    cluster.report("== end of " + describe(fault));
     fault.ended = true;
     active.remove(fault);
     apply(fault);
@@ -121,43 +122,50 @@ final class MixedFaults {
     MixedHost host = changed.host;
     boolean on = any(it -> it.kind == changed.kind && it.host == host);
     switch (changed.kind) {
-      case Kind.CABLE -> cluster.link(host.node(), !on);
       case Kind.SHARED -> hosts.forEach(each -> each.setSharedServerDown(on));
-      case Kind.ROUTER -> cluster.network.routerIsOn = !on;
       case Kind.DRAIN -> {
         host.drained = on;
         host.save();
       }
-      case SimulatedKind.CLOSED_PORTS -> cluster.probes.answers.put(host.index, on ? 0.0 : 1.0);
-      case SimulatedKind.SLOW -> cluster.loops.slowHosts.put(host.index, on ? SLOW_MILLIS : 0);
       case SimulatedKind.OWNER_CHECK -> host.crashed = on;
-      case SimulatedKind.ROUTE -> cluster.network.route(host.index, !on);
-      default -> {}
+      default -> set(cluster, changed.kind, host.node(), on);
     }
     if (settings.failsTheCheck(changed.kind)) {
       host.setSick(any(it -> it.strikes(host) && settings.failsTheCheck(it.kind)));
     }
     cluster.faults.heal();
-    active.forEach(this::breakNetwork);
+    active.forEach(it -> breakNetwork(cluster, it.kind, it.host.index));
   }
 
-  private void breakNetwork(MixedFault fault) {
-    int index = fault.host.index;
-    switch (fault.kind) {
+  /** Begins or ends a fault that needs neither a settings file nor an application. */
+  static void set(Cluster cluster, FaultKind kind, SimNode node, boolean on) {
+    switch (kind) {
+      case Kind.CABLE -> cluster.link(node, !on);
+      case Kind.ROUTER -> cluster.network.routerIsOn = !on;
+      case SimulatedKind.CLOSED_PORTS -> cluster.probes.answers.put(node.index, on ? 0.0 : 1.0);
+      case SimulatedKind.SLOW -> cluster.loops.slowHosts.put(node.index, on ? SLOW_MILLIS : 0);
+      case SimulatedKind.ROUTE -> cluster.network.route(node.index, !on);
+      default -> {}
+    }
+  }
+
+  /** Stops the frames and datagrams that a fault of the node {@code index} stops. */
+  static void breakNetwork(Cluster cluster, FaultKind kind, int index) {
+    switch (kind) {
       case Kind.POWER, Kind.CABLE, Kind.PORT -> cluster.faults.cut(index);
       case Kind.DATAGRAMS ->
-          hosts.stream()
-              .filter(peer -> peer != fault.host)
+          cluster.nodes.stream()
+              .filter(peer -> peer.index != index)
               .forEach(peer -> cluster.faults.block(peer.index, index));
       case SimulatedKind.PARTITION, SimulatedKind.ROUTE -> cluster.faults.part(index, index + 1);
       case Kind.FIREWALL -> cluster.faults.firewall(index);
-      case Kind.SWITCH -> hosts.forEach(host -> cluster.faults.cut(host.index));
+      case Kind.SWITCH -> cluster.nodes.forEach(node -> cluster.faults.cut(node.index));
       case Kind.STOP, Kind.CRASH, Kind.RESTART, Kind.STALL, Kind.DRAIN, Kind.EDIT -> {}
       case Kind.WEB, Kind.DB, Kind.SHARED, Kind.ROUTER, SimulatedKind.CLOSED_PORTS -> {}
       case SimulatedKind.APPS, SimulatedKind.OWNER_CHECK, SimulatedKind.LATE_START -> {}
       // Simulated datagrams are not encrypted.
       case Kind.KEYS, SimulatedKind.SLOW -> {}
-      default -> throw new IllegalArgumentException("the simulation lacks " + fault.kind.word());
+      default -> throw new IllegalArgumentException("the simulation lacks " + kind.word());
     }
   }
 

@@ -531,7 +531,7 @@ final class MixedHost {
     if (promoted && !route.exists()) {
       throw new AssertionError(name + " runs onClaim without the route");
     }
-    cluster.say(
+    cluster.report(
         name
             + (promoted ? " runs onClaim: " : " runs onRelease: ")
             + start.run().change().reason());

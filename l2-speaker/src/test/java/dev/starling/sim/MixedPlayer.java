@@ -2,6 +2,8 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import dev.starling.election.Rendezvous;
 import dev.starling.histories.script.FaultKind;
 import dev.starling.histories.script.Line;
@@ -77,6 +79,9 @@ final class MixedPlayer {
   private final long timing;
   private final List<Line> played = new ArrayList<>();
 
+  /** Exists from the end of the first rest. */
+  private @Nullable Recording recording;
+
   /** Builds the cluster. The simulated service takes its settings from {@code services}. */
   MixedPlayer(Script script, Set<Service> services, long timing, MixedExcuses excuses) {
     this.script = script;
@@ -103,6 +108,18 @@ final class MixedPlayer {
     }
     faults = new MixedFaults(cluster, settings, hosts);
     judge = new MixedJudge(cluster, settings, hosts, faults, excuses);
+  }
+
+  /** Returns the seed of the cluster, which selects its IPs. */
+  static long clusterSeed(long timing) {
+    return new SplittableRandom(timing).nextLong();
+  }
+
+  /** Returns what has happened to the service's first IP, and what the judge has found. */
+  Transcript transcript() {
+    return Objects.requireNonNull(recording, "the hosts have not come to rest")
+        .transcript()
+        .withFindings(judge.findings.all().stream().map(Violation::rule).toList());
   }
 
   private void checkEvent() {
@@ -134,6 +151,7 @@ final class MixedPlayer {
       hosts.forEach(MixedHost::start);
       rest();
       judge.expectOverlaps();
+      recording = new Recording(cluster, cluster.ips.getFirst());
       steps.run();
       if (!played.isEmpty() && !List.of(Mark.REST, Mark.DISCONNECT).contains(played.getLast())) {
         rest();
@@ -224,6 +242,7 @@ final class MixedPlayer {
 
   private void edit(MixedHost host, List<Integer> numbers) {
     judge.fileChanges();
+    cluster.report("== ips " + host + " " + numbers);
     host.ips = numbers.stream().map(number -> cluster.ips.get(number - 1)).toList();
     host.save();
   }
@@ -328,6 +347,9 @@ final class MixedPlayer {
       if (faults.nowMillis() == tick) {
         faults.noteRecoveries();
         judge.check();
+        if (recording != null) {
+          recording.sample();
+        }
       }
     }
   }

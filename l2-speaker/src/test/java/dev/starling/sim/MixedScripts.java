@@ -2,6 +2,9 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.histories.script.ScriptFile;
+import java.util.TreeMap;
+import java.util.Map;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.script.Expected;
@@ -25,19 +28,25 @@ final class MixedScripts {
 
   private MixedScripts() {}
 
-  /** Runs a stored script with a plain IP, and with a primary. */
-  static void checkBothWays(Script script, MixedExcuses excuses) {
-    check(script, excuses);
+  /** Runs a stored script with a plain IP and with a primary, and compares its transcripts. */
+  static void checkBothWays(ScriptFile file, MixedExcuses excuses) {
+    Script script = file.script();
+    Map<String, Transcript> runs = new TreeMap<>(check(script, excuses));
     if (script.simulation().has(Feature.ONE_SERVICE)) {
       Simulation other = script.simulation().toggled(Feature.PROMOTES);
-      check(
-          new Script(script.setup(), script.pace(), other, script.expected(), script.lines()),
-          excuses);
+      runs.putAll(
+          check(
+              new Script(script.setup(), script.pace(), other, script.expected(), script.lines()),
+              excuses));
+    }
+    if (file.isStored()) {
+      new TranscriptFile(file.path()).check(runs);
     }
   }
 
-  /** Runs a script as it is written. */
-  static void check(Script script, MixedExcuses excuses) {
+  /** Runs a script as it is written, and returns the transcripts of its first timing. */
+  static Map<String, Transcript> check(Script script, MixedExcuses excuses) {
+    Map<String, Transcript> runs = new TreeMap<>();
     List<MixedPlayer> players = players(script, excuses);
     Set<Expected> missing = new HashSet<>();
     players.forEach(player -> missing.addAll(expectedOf(script, player)));
@@ -56,10 +65,12 @@ final class MixedScripts {
           excuses.count("expected failure", known.finding() + ": " + known.cause());
         }
       }
+      runs.putIfAbsent(player.settings.promotes() ? "primary" : "plain IP", player.transcript());
     }
     assertThat(missing)
         .as("expected failures that did not occur; if one is fixed, remove its line")
         .isEmpty();
+    return runs;
   }
 
   private static List<Expected> expectedOf(Script script, MixedPlayer player) {

@@ -181,7 +181,7 @@ class MixedSimTest {
   @Tag("script")
   void eachScriptHasItsExpectedResult(ScriptFile file) {
     try {
-      MixedScripts.checkBothWays(file.script(), EXCUSES);
+      MixedScripts.checkBothWays(file, EXCUSES);
     } catch (AssertionError e) {
       String name = CHOICE.equals(ScriptFile.ALL) ? file.name() : CHOICE;
       throw new AssertionError("replay with -Dscript=" + name + ": " + e.getMessage(), e);

@@ -94,6 +94,9 @@ final class Cluster {
   /** Runs when a speaker starts, before its first plan. */
   Consumer<SimNode> beforePlan = _ -> {};
 
+  /** Gets each line of {@link #report}. */
+  Consumer<String> reader = _ -> {};
+
   final Configuration configuration = new Configuration(this);
   final Handovers handovers = new Handovers(this);
   final Answering answering = new Answering(this);
@@ -151,6 +154,12 @@ final class Cluster {
     if (story.length() < 200_000) {
       story.append(timeline.nowNanos() / MS % 1_000_000).append(' ').append(line).append('\n');
     }
+  }
+
+  /** Tells of a fault or a command, which belongs in a transcript as well as in the story. */
+  void report(String line) {
+    say(line);
+    reader.accept(line);
   }
 
   void runMillis(long millis) {

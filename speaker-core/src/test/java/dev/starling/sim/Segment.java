@@ -80,7 +80,11 @@ final class Segment {
       return node;
     }
     MacAddress held = node.holds(ip, cluster.nowNanos());
-    return held == null ? null : cluster.nodes.get(macs.indexOf(held.toString()));
+    return held == null ? null : nodeWith(held);
+  }
+
+  SimNode nodeWith(MacAddress mac) {
+    return cluster.nodes.get(macs.indexOf(mac.toString()));
   }
 
   /** The stranger, and each node or kernel that has one of the IPs, replies to {@code asker}. */

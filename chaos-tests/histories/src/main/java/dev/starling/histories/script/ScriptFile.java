@@ -19,6 +19,9 @@ public record ScriptFile(Path path, Script script) {
   /** The folder of the scripts that only the simulation plays. */
   public static final String SIMULATED = "chaos-tests/histories/simulated";
 
+  /** The line that ends a script. Its transcripts follow. */
+  public static final String END = "----";
+
   private static final String SUFFIX = ".txt";
   private static final int BYTES_MAX = 1 << 20;
 
@@ -56,6 +59,12 @@ public record ScriptFile(Path path, Script script) {
       throw new ScriptException(choice + " is neither a file nor a script in " + places);
     }
     return List.of(Path.of(choice));
+  }
+
+  /** Whether the file is in one of the project's folders of scripts. */
+  public boolean isStored() {
+    Path folder = path.toAbsolutePath().normalize().getParent();
+    return folder != null && (folder.endsWith(SHARED) || folder.endsWith(SIMULATED));
   }
 
   /** The name of the file without its suffix. */

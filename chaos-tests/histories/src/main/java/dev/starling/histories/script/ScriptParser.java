@@ -67,7 +67,7 @@ final class ScriptParser {
 
   Script parse(String text) {
     int number = 0;
-    for (String line : text.lines().toList()) {
+    for (String line : text.lines().takeWhile(it -> !it.strip().equals(ScriptFile.END)).toList()) {
       number++;
       Tokens in = new Tokens(file + ":" + number, line);
       if (!in.isEmpty()) {
