@@ -22,11 +22,11 @@ final class CheckResults {
 
   private final RoleChecks roleChecks = new RoleChecks();
   private final MemberTable members;
-  private final PeerStandings peers;
+  private final DeclaredStandings peers;
   private final Predicate<ServiceIp> isOwn;
 
   /** {@code isOwn} tests whether this node owns an IP, or resumes it after a restart. */
-  CheckResults(MemberTable members, PeerStandings peers, Predicate<ServiceIp> isOwn) {
+  CheckResults(MemberTable members, DeclaredStandings peers, Predicate<ServiceIp> isOwn) {
     this.members = members;
     this.peers = peers;
     this.isOwn = isOwn;

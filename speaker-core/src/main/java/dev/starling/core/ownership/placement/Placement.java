@@ -52,7 +52,7 @@ public final class Placement implements Part, FieldSource {
   private final String node;
   private final MemberTable members;
   private final DescriptionExchange exchange;
-  private final PeerStandings peers;
+  private final DeclaredStandings peers;
   private final CheckResults checks;
   private final LocalHealth health;
   private final LocalRank rank;
@@ -88,7 +88,7 @@ public final class Placement implements Part, FieldSource {
     this.node = node;
     this.members = members;
     this.exchange = exchange;
-    peers = new PeerStandings(members);
+    peers = new DeclaredStandings(members);
     checks = new CheckResults(members, peers, this::has);
     health = checks.health;
     rank = checks.rank;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * What the peers have declared about their own ranks: their {@link Standing}s, and how long they
  * have held their IPs. {@link Placement} adds this node's standing, and elects by all of them.
  */
-final class PeerStandings {
+final class DeclaredStandings {
   final PeerField<Standing> declared =
       new PeerField<>(FieldCodec.STANDING, this::parse, Standing.NEUTRAL);
 
@@ -30,7 +30,7 @@ final class PeerStandings {
   private SortedMap<String, Standing> byNode = new TreeMap<>();
   private Map<String, Holds.Peer> holders = Map.of();
 
-  PeerStandings(MemberTable members) {
+  DeclaredStandings(MemberTable members) {
     this.members = members;
   }
 
