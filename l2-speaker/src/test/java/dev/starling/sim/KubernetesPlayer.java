@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * Plays one fault at a time on speakers whose plan has the form that Kubernetes gives it: one
- * Service without commands or addresses, a watch of the API server, and probes of the service proxy.
+ * Service without commands or addresses, a watch of the API server, and probes of the service
+ * proxy.
  */
 final class KubernetesPlayer {
   private static final long MS = 1_000_000;

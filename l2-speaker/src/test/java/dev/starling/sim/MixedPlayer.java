@@ -2,8 +2,6 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.starling.election.Rendezvous;
 import dev.starling.histories.script.FaultKind;
 import dev.starling.histories.script.Line;
@@ -18,6 +16,7 @@ import dev.starling.histories.search.Harm;
 import dev.starling.histories.search.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plays the lines of a script on a simulated cluster. A random history acts only through {@link

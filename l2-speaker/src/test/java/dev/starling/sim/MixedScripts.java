@@ -2,20 +2,20 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.histories.script.ScriptFile;
-import java.util.TreeMap;
-import java.util.Map;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.script.Expected;
 import dev.starling.histories.script.Script;
+import dev.starling.histories.script.ScriptFile;
 import dev.starling.histories.script.Service;
 import dev.starling.histories.script.Simulation;
 import dev.starling.histories.script.Simulation.Feature;
 import dev.starling.histories.search.Violation;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 

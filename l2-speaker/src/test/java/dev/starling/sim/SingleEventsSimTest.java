@@ -2,11 +2,8 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import dev.starling.election.ServiceIp;
-import java.util.function.LongPredicate;
-import java.util.HashMap;
 import dev.starling.election.Rendezvous;
+import dev.starling.election.ServiceIp;
 import dev.starling.histories.script.FaultKind;
 import dev.starling.histories.script.Kind;
 import dev.starling.histories.script.Script;
@@ -14,15 +11,18 @@ import dev.starling.histories.script.Service;
 import dev.starling.histories.script.SimulatedKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,8 +41,10 @@ class SingleEventsSimTest {
   private static final String CHOICE = System.getProperty("event", "");
 
   static Stream<FaultKind> kinds() {
-    // Simulated datagrams have no key, a late start needs another fault, and DB stands for the rest.
-    Set<FaultKind> without = Set.of(Kind.KEYS, SimulatedKind.LATE_START, Kind.WEB, SimulatedKind.APPS);
+    // Simulated datagrams have no key, a late start needs another fault, and DB stands for the
+    // rest.
+    Set<FaultKind> without =
+        Set.of(Kind.KEYS, SimulatedKind.LATE_START, Kind.WEB, SimulatedKind.APPS);
     return Stream.<FaultKind>concat(Stream.of(Kind.values()), Stream.of(SimulatedKind.values()))
         .filter(kind -> !without.contains(kind))
         .filter(kind -> CHOICE.isEmpty() || CHOICE.equals(kind.word()));
@@ -151,7 +153,12 @@ class SingleEventsSimTest {
   }
 
   private static Transcript onHosts(int size, String feature, String lines) {
-    MixedPlayer player = player(size, feature, lines, HOST_TIMINGS.computeIfAbsent(size, SingleEventsSimTest::hostTiming));
+    MixedPlayer player =
+        player(
+            size,
+            feature,
+            lines,
+            HOST_TIMINGS.computeIfAbsent(size, SingleEventsSimTest::hostTiming));
     try {
       player.run();
     } catch (MixedPlayer.Failure e) {
@@ -164,7 +171,9 @@ class SingleEventsSimTest {
 
   private static MixedPlayer player(int size, String feature, String lines, long timing) {
     String options = lines.startsWith(Kind.SHARED.word()) ? "options shared-check\n" : "";
-    String text = "hosts %d\n%space exact\nsimulate one-service%s\n%s".formatted(size, options, feature, lines);
+    String text =
+        "hosts %d\n%space exact\nsimulate one-service%s\n%s"
+            .formatted(size, options, feature, lines);
     Set<Service> services = MixedSettings.BOTH;
     return new MixedPlayer(Script.parse("event", text), services, timing, new MixedExcuses());
   }

@@ -48,7 +48,11 @@ record TranscriptFile(Path path) {
           "%s differs. If the change is right, run with -DupdateGolden=true.%n%s",
           path, String.join("\n", differences));
     }
-    write((parts[0].stripTrailing() + "\n").stripLeading() + ScriptFile.END + "\n" + text(next, actual));
+    write(
+        (parts[0].stripTrailing() + "\n").stripLeading()
+            + ScriptFile.END
+            + "\n"
+            + text(next, actual));
   }
 
   private static Map<String, Transcript> parse(String text) {

@@ -88,6 +88,13 @@ record PrimarySummary(
           "services: %s: after a failover or a reboot, the standby is not promoted until you run 'starling rejoin'; add a check with when: standby, or set replicated: false if the hosts have no data of their own"
               .formatted(names(unchecked)));
     }
+    List<ServiceSettings> unplaced =
+        unchecked.stream().filter(it -> it.preference().nodes() == null).toList();
+    if (!unplaced.isEmpty() && !config.peers().isEmpty()) {
+      warnings.add(
+          "services: %s: any host may become the first primary, even one without the data; name the host that has it in the service's prefer"
+              .formatted(names(unplaced)));
+    }
     return warnings;
   }
 

@@ -33,12 +33,18 @@ class PrimarySummaryTest {
 
   @Test
   void aServiceWithDataAndNoStandbyCheckIsWarnedWithBothRemedies() {
-    assertThat(summary(NEAR, "", ", replicated: true", GATEWAY).warnings())
+    assertThat(summary(NEAR, "", ", replicated: true, prefer: [n1]", GATEWAY).warnings())
         .singleElement()
         .asString()
         .contains("starling rejoin", "when: standby", "replicated: false");
     String checked = ", replicated: true, checks: [{tcp: 1, when: standby}]";
     assertThat(summary(NEAR, "", checked, GATEWAY).warnings()).isEmpty();
+  }
+
+  @Test
+  void aServiceWhoseDataNothingLocatesIsWarned() {
+    assertThat(summary(NEAR, "", ", replicated: true", GATEWAY).warnings())
+        .anySatisfy(it -> assertThat(it).contains("first primary", "prefer"));
   }
 
   @Test
