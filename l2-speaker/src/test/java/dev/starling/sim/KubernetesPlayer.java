@@ -127,15 +127,15 @@ final class KubernetesPlayer {
   }
 
   private void set(FaultKind kind, SimNode node, boolean on) {
-    if (kind == Kind.DRAIN) {
-      cluster.drain(node.index, on);
-    }
-    MixedFaults.set(cluster, kind, node, on);
     if (on) {
       MixedFaults.breakNetwork(cluster, kind, node.index);
     } else {
       cluster.faults.heal();
     }
+    if (kind == Kind.DRAIN) {
+      cluster.drain(node.index, on);
+    }
+    MixedFaults.set(cluster, kind, node, on);
   }
 
   /** Cuts a node off from the API server, and lets the speakers come to rest afterwards. */

@@ -177,6 +177,7 @@ final class MixedDisturbance {
               && other.choice.blindsAStandby(),
           Limit.LOST_LEASE);
     } else if (one.fault.hitsTheSpeaker()) {
+      allowIf(!player.settings.promotes() && other.choice != Choice.ROUTER, Limit.ABSENT_OWNER);
       allowIf(
           other.choice.blindsAStandby()
               || (other.fault.strikes(primary) && other.choice == Choice.FIREWALL),

@@ -119,6 +119,9 @@ final class MixedFaults {
 
   /** Updates the state that {@code changed} affects; another fault may affect it too. */
   private void apply(MixedFault changed) {
+    // The network comes first, or a speaker could still tell its peers that its cable is pulled.
+    cluster.faults.heal();
+    active.forEach(it -> breakNetwork(cluster, it.kind, it.host.index));
     MixedHost host = changed.host;
     boolean on = any(it -> it.kind == changed.kind && it.host == host);
     switch (changed.kind) {
@@ -133,8 +136,6 @@ final class MixedFaults {
     if (settings.failsTheCheck(changed.kind)) {
       host.setSick(any(it -> it.strikes(host) && settings.failsTheCheck(it.kind)));
     }
-    cluster.faults.heal();
-    active.forEach(it -> breakNetwork(cluster, it.kind, it.host.index));
   }
 
   /** Begins or ends a fault that needs neither a settings file nor an application. */

@@ -15,21 +15,6 @@ class KnownFindingsSimTest {
   private static final long MS = 1_000_000;
   private static final long STALL_GRACE_MILLIS = 3_000;
 
-  /** New clients get no answer for two stall graces instead of one. */
-  @Test
-  void anOwnerThatCrashesJustAfterAFirewallHasSeparatedAllSpeakersGetsTwoGraces() {
-    Cluster cluster = start(8, 2931251266442965855L, 2_500_000);
-    ServiceIp ip = cluster.ips.get(1);
-    int owner = ownerOf(cluster, ip);
-    IntStream.range(0, 8).forEach(node -> cluster.faults.part(node, node));
-    cluster.runMillis(80);
-    cluster.kill(owner);
-
-    assertThat(millisWith(cluster, ip, owners -> owners == 0))
-        .isBetween(2 * STALL_GRACE_MILLIS, 2 * STALL_GRACE_MILLIS + 1_000);
-    new Invariants(cluster).checkOneOwner();
-  }
-
   /** For 0.1 s a client may get either host's MAC address, and then lose its new connection. */
   @Test
   void bothOfAPairAnswerAfterEachWasDeafInTurn() {

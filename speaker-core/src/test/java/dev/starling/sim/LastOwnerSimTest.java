@@ -74,7 +74,7 @@ class LastOwnerSimTest {
   }
 
   @Test
-  void theLoneStandbyOfAPairAnswersForAStalledOwnerUntilItTakesOver() {
+  void theLoneStandbyOfAPairTakesOverFromAnOwnerThatStalls() {
     simulate(
         2,
         2,
@@ -87,7 +87,6 @@ class LastOwnerSimTest {
           cluster.pause(0, 12_000);
           // The standby needs two rounds of probes to find the owner silent.
           cluster.runMillis(1_900);
-          assertThat(cluster.segment.given(ip)).containsExactly(cluster.segment.macOf(0));
           for (int millis = 0; millis < 4_000; millis += 10) {
             cluster.runMillis(10);
             assertThat(cluster.segment.given(ip)).as("after %d ms", millis).hasSize(1);

@@ -2,11 +2,11 @@ package dev.starling.core.cluster;
 
 import static dev.starling.core.step.time.Instants.NEVER;
 
-import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.Plan;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.links.Uplinks;
 import dev.starling.core.step.time.Instants;

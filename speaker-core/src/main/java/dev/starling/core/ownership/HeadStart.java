@@ -1,17 +1,12 @@
 package dev.starling.core.ownership;
 
-import java.util.function.BiConsumer;
-import dev.starling.membership.Membership;
-import dev.starling.core.step.wire.FieldSource;
-import dev.starling.core.step.ViewChange;
-import dev.starling.core.step.StepEffects;
-import dev.starling.core.cluster.QuorumTracker;
-import dev.starling.core.cluster.LocalNode;
-import dev.starling.core.cluster.LocalMemberState;
-import dev.starling.core.cluster.IsolationDetector;
 import dev.starling.core.Event;
+import dev.starling.core.cluster.IsolationDetector;
+import dev.starling.core.cluster.LocalMemberState;
+import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
+import dev.starling.core.cluster.QuorumTracker;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.cluster.nodes.SpeakerRecord;
 import dev.starling.core.cluster.nodes.SpeakerRecord.Contact;
@@ -20,18 +15,21 @@ import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.ownership.ledger.Reservation.Reason;
 import dev.starling.core.ownership.ledger.Tenures;
 import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
+import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
-import dev.starling.core.step.time.PeerWait;
 import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.FieldSource;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * briefly for n1. A member that settles again after a merge gets such a wait too.
  *
  * <p>An owner whose host is silent while this speaker is connected gets no head start, so a power
- * cut costs no time. LastOwnerSimTest and the scripts {@code late-view-of-a-deaf-standby} and
- * {@code standby-returns-in-a-stall} show the waits.
+ * cut costs no time. LastOwnerSimTest and the script {@code late-view-of-a-deaf-standby} show the
+ * waits.
  */
 public final class HeadStart implements ElectionPart, FieldSource {
   private static final List<Byte> CUT_OFF = List.of((byte) 1);
@@ -69,7 +67,11 @@ public final class HeadStart implements ElectionPart, FieldSource {
   private long deadlineNanos = Instants.NEVER;
 
   public HeadStart(
-      StepContext step, LocalNode local, NodeRecords nodes, QuorumTracker quorums, OwnerTable table) {
+      StepContext step,
+      LocalNode local,
+      NodeRecords nodes,
+      QuorumTracker quorums,
+      OwnerTable table) {
     this.step = step;
     this.nodes = nodes;
     this.quorums = quorums;
@@ -90,31 +92,11 @@ public final class HeadStart implements ElectionPart, FieldSource {
           leaseLostNanos = it.held() ? leaseLostNanos : now;
           leaseRegainedNanos = now;
         });
+    // The wait after an outage ends when all members have been heard again.
     on.report(
         Event.StallChanged.class,
-        (it, now, _) -> {
-          if (it.stall().phase() == Stall.Phase.STALLED) {
-            stalled(it.stall().member(), now);
-            return true;
-          }
-          // The wait after an outage ends when all members have been heard again.
-          return tenures.reservations.hasReconnected();
-        });
-  }
-
-  /**
-   * Prolongs the wait for a member that stalls while it settles again.
-   *
-   * <p>Suppose that n1 stalls after a merge. It may already have resumed its IPs, and this speaker
-   * cannot hear that. So it keeps them free until n1 speaks or is evicted.
-   */
-  private void stalled(MemberId member, long nowNanos) {
-    String node = members.nameOf(member);
-    if (tenures.reservations.has(node::equals, Reason.RESETTLING)) {
-      long endNanos = nowNanos + Delays.stalledResettleNanos(step.stallGraceNanos());
-      long limitNanos = nodes.speaker(member).resettlingNanos() + PeerWait.LIMIT_NANOS;
-      tenures.apply(new Evidence.Resettling(node, Instants.earlier(endNanos, limitNanos)));
-    }
+        (it, _, _) ->
+            it.stall().phase() == Stall.Phase.STALLED || tenures.reservations.hasReconnected());
   }
 
   /** Records a view, which the member table has installed already. */
@@ -224,7 +206,8 @@ public final class HeadStart implements ElectionPart, FieldSource {
     if (nodes.speaker(view.id().creator()).mayHaveBeenDeaf(nowNanos)) {
       // The view may overtake the alerts.
       List<String> suspected =
-          nodes.namesOf(peer -> peer.isSuspected() || peer.isTimingOut(step.leaseNanos(), nowNanos));
+          nodes.namesOf(
+              peer -> peer.isSuspected() || peer.isTimingOut(step.leaseNanos(), nowNanos));
       for (var leaver : step.viewChange().leavers().entrySet()) {
         if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
           tenures.apply(new Evidence.FailureUnproven(leaver.getKey(), nowNanos));

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The claim rule that leaves an IP free for a node that may return for it.
  *
- * <p>Suppose that n2 wins an IP only because its owner n1 is briefly away: n1 starts or
- * settles after a merge, or n2 itself was cut off. Other parts then make a {@link Reservation} for
- * n1. This rule decides which IPs each kind of reservation covers, and keeps this node from gaining
- * those. Without it, the IP would move to n2 although n1 never failed, and its connections would
- * break. The rule takes no IP from a node that has it, and each reservation ends by itself. See {@code LastOwnerSimTest}.
+ * <p>Suppose that n2 wins an IP only because its owner n1 is briefly away: n1 starts or settles
+ * after a merge, or n2 itself was cut off. Other parts then make a {@link Reservation} for n1. This
+ * rule decides which IPs each kind of reservation covers, and keeps this node from gaining those.
+ * Without it, the IP would move to n2 although n1 never failed, and its connections would break.
+ * The rule takes no IP from a node that has it, and each reservation ends by itself. See {@code
+ * LastOwnerSimTest}.
  *
  * @param pastHeadStart the IPs for which this speaker has reconnected long enough ago
  */

@@ -1,14 +1,13 @@
 package dev.starling.core.ownership;
 
-import java.util.function.Predicate;
-import dev.starling.core.step.Subscriptions;
-import dev.starling.core.step.StepEffects;
-import dev.starling.core.step.StepContext;
-import dev.starling.core.Event;
 import dev.starling.core.Description;
+import dev.starling.core.Event;
 import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.ownership.placement.Placement;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Lets a speaker on the smaller side of a merge answer for its IPs while it settles again.
@@ -59,7 +59,11 @@ public final class MergeCarryOver implements ElectionPart {
   private long revision;
 
   public MergeCarryOver(
-      StepContext step, MemberTable members, LocalMemberState own, Placement placement, Predicate<String> isOwnMac) {
+      StepContext step,
+      MemberTable members,
+      LocalMemberState own,
+      Placement placement,
+      Predicate<String> isOwnMac) {
     this.isOwnMac = isOwnMac;
     this.step = step;
     node = step.node();

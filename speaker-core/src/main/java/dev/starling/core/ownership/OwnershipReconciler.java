@@ -246,7 +246,8 @@ public final class OwnershipReconciler implements ElectionPart {
   }
 
   /** Runs the election if an input has changed, and returns the latest result. */
-  public Assignment elect(ElectionInputs inputs, ClaimRules.Others others, long nowNanos, StepEffects out) {
+  public Assignment elect(
+      ElectionInputs inputs, ClaimRules.Others others, long nowNanos, StepEffects out) {
     if (isEstablished() && !own.wanted().settled()) {
       firstClaims.missed();
     }

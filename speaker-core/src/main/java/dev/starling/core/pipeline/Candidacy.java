@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.function.BooleanSupplier;
 
 /**
  * Decides how this speaker describes itself: whether it has settled, drains, and has links.
@@ -120,7 +119,8 @@ final class Candidacy implements Part {
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    boolean waits = (awaitsLinks() && !local.isCandidate()) || conditions.delayCandidacy(step.feedback());
+    boolean waits =
+        (awaitsLinks() && !local.isCandidate()) || conditions.delayCandidacy(step.feedback());
     QuorumStatus quorum = quorums.at(nowNanos);
     boolean informed = knowsPeers(nowNanos) && step.hasLease() && restarts.knowsPeers();
     boolean connected =

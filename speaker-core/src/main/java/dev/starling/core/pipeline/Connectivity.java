@@ -1,8 +1,7 @@
 package dev.starling.core.pipeline;
 
-import dev.starling.core.LinkState;
-import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Event;
+import dev.starling.core.LinkState;
 import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.announce.bgp.BgpAdvertiser;
 import dev.starling.core.announce.l2.LinkTable;
@@ -12,6 +11,7 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.QuorumTracker;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.health.linkcheck.LinkChecks;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;

@@ -23,7 +23,6 @@ import dev.starling.membership.ViewId;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /** Sends this speaker's description with the fields of all parts, and receives those of peers. */
 final class Describer implements ElectionPart {

@@ -1,10 +1,10 @@
 package dev.starling.core.pipeline;
 
-import dev.starling.core.announce.bgp.BgpAdvertiser;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.Primaries;
 import dev.starling.core.absence.restart.RestartGrace;
+import dev.starling.core.announce.bgp.BgpAdvertiser;
 import dev.starling.core.cluster.DrainState;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.ownership.Assignment;
@@ -14,7 +14,6 @@ import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * Decides when a drain is finished, and when the speaker may end or restart.

@@ -1,11 +1,6 @@
 package dev.starling.core.pipeline;
 
-import dev.starling.core.ownership.ServingConditions;
-import dev.starling.core.ownership.HeadStart;
-import dev.starling.core.announce.l2.SilentOwnerProbe;
-import dev.starling.core.step.Feedback;
 import dev.starling.core.absence.ProxyTable;
-import java.util.ArrayList;
 import dev.starling.core.absence.delay.TakeoverDelays;
 import dev.starling.core.absence.primary.Primaries;
 import dev.starling.core.absence.restart.GraceServiceProbes;
@@ -14,9 +9,10 @@ import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.absence.stall.StallGrace;
 import dev.starling.core.announce.address.HostAddresses;
 import dev.starling.core.announce.bgp.BgpAdvertiser;
-import dev.starling.core.announce.l2.OutsideClaims;
 import dev.starling.core.announce.l2.L2Advertiser;
 import dev.starling.core.announce.l2.LinkTable;
+import dev.starling.core.announce.l2.OutsideClaims;
+import dev.starling.core.announce.l2.SilentOwnerProbe;
 import dev.starling.core.announce.provider.ProviderRoutes;
 import dev.starling.core.announce.serviceroute.OwnerRoutes;
 import dev.starling.core.cluster.LocalNode;
@@ -35,25 +31,27 @@ import dev.starling.core.ownership.ClaimRuleSource;
 import dev.starling.core.ownership.ClaimRules;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.FailoverTracker;
+import dev.starling.core.ownership.HeadStart;
 import dev.starling.core.ownership.MergeCarryOver;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.OwnershipReconciler;
+import dev.starling.core.ownership.ServingConditions;
 import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.ownership.damping.FailbackDamping;
-import dev.starling.core.ownership.damping.Shares;
 import dev.starling.core.ownership.placement.Allotter;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.servicelist.ServiceLists;
 import dev.starling.core.ownership.spread.EvenSpread;
 import dev.starling.core.ownership.stale.StalePlans;
 import dev.starling.core.pipeline.explain.StateTracker;
+import dev.starling.core.step.Feedback;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.wire.FieldSource;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** Builds the parts of a speaker, and lists them in the order in which each stage visits them. */
 final class Parts {
@@ -117,7 +115,8 @@ final class Parts {
     var proxyTable = new ProxyTable();
     stalls =
         new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes, proxyTable);
-    var proxies = new ProxyAdvertiser(step, restarts, links, guard, proxyTable, stalls::stalledNodes);
+    var proxies =
+        new ProxyAdvertiser(step, restarts, links, guard, proxyTable, stalls::stalledNodes);
     var carryOver = new MergeCarryOver(step, members, local.own(), placement, links::hasMac);
     var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
     ownership =
@@ -125,7 +124,9 @@ final class Parts {
             step, local, table, placement, rules, carryOver, proxies, failovers);
     primaries =
         new Primaries(
-            step, local, new Primaries.Surroundings(links, linkChecks, placement, ownership, restarts));
+            step,
+            local,
+            new Primaries.Surroundings(links, linkChecks, placement, ownership, restarts));
     delays = new TakeoverDelays(step, members, table);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
     stale = new StalePlans(node, members, local.exchange(), ownership);
@@ -133,7 +134,8 @@ final class Parts {
     connections = new Connections(step, members, table, placement.health());
     connections.divideFlowsWith(newBalancing());
     damping =
-        new FailbackDamping(step, local, table, placement, restarts::isRestarting, connections::shares);
+        new FailbackDamping(
+            step, local, table, placement, restarts::isRestarting, connections::shares);
     addresses =
         new HostAddresses(step, placement.health(), links::hasLostCard, List.of(new OwnerRoutes()));
     describer = new Describer(step, local, links, placement, allotters, ownership, fieldSources);
@@ -152,10 +154,11 @@ final class Parts {
   }
 
   /**
-   * Lists the parts. Each part sees this step's results of the parts before it. What it
-   * needs of those after it is in the {@link Feedback}.
+   * Lists the parts. Each part sees this step's results of the parts before it. What it needs of
+   * those after it is in the {@link Feedback}.
    */
-  private List<Part> inOrder(ClaimRules rules, MergeCarryOver carryOver, ProxyAdvertiser proxies, ProxyTable proxyTable) {
+  private List<Part> inOrder(
+      ClaimRules rules, MergeCarryOver carryOver, ProxyAdvertiser proxies, ProxyTable proxyTable) {
     return List.of(
         new Recorder(step, local.members(), quorums, restarts, stalls),
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
@@ -219,7 +222,9 @@ final class Parts {
         stale.delaysCandidacy(),
         connections.delaysCandidacy(),
         bgp.announced(),
-        damping.delays().stream().map(it -> new Feedback.Delayed(it.node(), it.service())).toList());
+        damping.delays().stream()
+            .map(it -> new Feedback.Delayed(it.node(), it.service()))
+            .toList());
   }
 
   /** Collects the claim rules of the parts above the election, once they have prepared it. */

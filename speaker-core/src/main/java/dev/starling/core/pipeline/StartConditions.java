@@ -34,7 +34,9 @@ record StartConditions(
     return linkChecks.isPending() || guard.delaysCandidacy() || later.awaitsSource();
   }
 
-  /** Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel. */
+  /**
+   * Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel.
+   */
   boolean waitsAtStart(Feedback later) {
     return placement.awaitsFirstResults()
         || restarts.delaysCandidacy()

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The facts that flow backwards, from a part to one that comes before it in a step. No part holds
- * a later one for such a fact, so this record shows every circle among them.
+ * The facts that flow backwards, from a part to one that comes before it in a step. No part holds a
+ * later one for such a fact, so this record shows every circle among them.
  *
  * <p>The pipeline takes the facts between the stages of a full step: after the event is recorded,
  * after the election, and at the end. So they are never older than the previous stage.

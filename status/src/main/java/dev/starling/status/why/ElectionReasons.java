@@ -166,6 +166,7 @@ public final class ElectionReasons {
     return switch (code) {
       case "RECONNECTED" -> Reason.harmless("it was just cut off, so an absent owner may be alive");
       case "ABSENT" -> Reason.harmless(node + " has left the group, but may be alive");
+      // For 0.5 members: only they leave an IP free for these three reasons.
       case "HIDDEN" -> Reason.harmless(node + " is outside the group, and its host answers");
       case "STALLED" -> Reason.harmless(node + " is still within its stall grace");
       case "RESTARTING" -> Reason.harmless("the speaker of " + node + " is restarting");

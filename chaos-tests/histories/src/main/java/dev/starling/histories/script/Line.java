@@ -65,6 +65,8 @@ public sealed interface Line {
     LOST_LEASE,
     /** A standby returns while the primary's speaker is away, and waits only for its head start. */
     EARLY_RETURN,
+    /** The speaker of a plain IP's owner is away, and another fault is under way. */
+    ABSENT_OWNER,
     /** A fault begins before a join or a merge has finished. */
     UNFINISHED_MERGE
   }

@@ -40,7 +40,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,8 +109,7 @@ public final class Primaries implements ElectionPart, FieldSource {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(
-        Event.LinkAddressed.class, (it, now, _) -> probes.record(it, now));
+    on.change(Event.LinkAddressed.class, (it, now, _) -> probes.record(it, now));
     on.change(Event.LinkSeen.class, (it, now, _) -> probes.record(it, now));
 
     // The replies to probes wait for the next tick.

@@ -5,9 +5,9 @@ import dev.starling.core.Note;
 import dev.starling.core.RestartState;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
+import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.cluster.nodes.InGrace;
 import dev.starling.core.cluster.nodes.NodeRecords;
-import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.CrashHints;
 import dev.starling.core.step.StepEffects;
@@ -123,16 +123,6 @@ final class AbsentNodes {
     }
   }
 
-  /** Finds the hosts that left while this node had no link. */
-  void locate(Function<String, SortedMap<String, ServiceIp>> addresses) {
-    for (InGrace each : all()) {
-      if (each.departure().addresses().isEmpty()) {
-        each.locate(addresses.apply(each.node()));
-        revision += each.departure().addresses().size();
-      }
-    }
-  }
-
   private void begin(InGrace absent, long nowNanos, StepEffects out) {
     Departure left = absent.departure();
     absent.declarations.start(nowNanos);
@@ -229,7 +219,10 @@ final class AbsentNodes {
     // A speaker that resumes after its eviction still lists the members of the other group.
     List<MemberId> elsewhere =
         members.previous().unconfirmed().stream().filter(it -> !isNewSpeaker(it)).toList();
-    end(each -> !each.restored && !each.peersAtDeparture.containsAll(arrivals), Grace.End.MERGED, out);
+    end(
+        each -> !each.restored && !each.peersAtDeparture.containsAll(arrivals),
+        Grace.End.MERGED,
+        out);
     for (InGrace each : all()) {
       each.rejoined.addAll(each.restored ? List.of() : arrivals);
       each.rejoined.addAll(each.restored ? List.of() : elsewhere);

@@ -1,10 +1,9 @@
 package dev.starling.core.absence.restart;
 
-import dev.starling.core.absence.ProxyTable;
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.absence.ProxyTable;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.cluster.UniqueGuard;
 import dev.starling.core.cluster.nodes.InGrace;

@@ -28,15 +28,9 @@ import java.util.TreeMap;
  * @param absent the nodes whose grace this member honours, each with the IPs that it held until a
  *     failback and those whose proxy this member is, so that its next speaker can resume them
  */
-record RestartField(
-    int graceMillis,
-    boolean restarting,
-    SortedMap<Long, List<ServiceIp>> absent) {
+record RestartField(int graceMillis, boolean restarting, SortedMap<Long, List<ServiceIp>> absent) {
   static final RestartField NONE =
-      new RestartField(
-          /* graceMillis= */ 0,
-          /* restarting= */ false,
-          Collections.emptySortedMap());
+      new RestartField(/* graceMillis= */ 0, /* restarting= */ false, Collections.emptySortedMap());
 
   /** An address must not live longer than 300 s, or it looks like the operator's. */
   static final int GRACE_MILLIS_MAX = 240_000;

@@ -6,11 +6,11 @@ import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
+import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.cluster.nodes.HostMonitor;
 import dev.starling.core.cluster.nodes.InGrace;
 import dev.starling.core.cluster.nodes.KernelProbes;
 import dev.starling.core.cluster.nodes.NodeRecords;
-import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.linkcheck.Reach;
@@ -37,9 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,7 +139,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
   private void viewInstalled(View view, long nowNanos, StepEffects out) {
     recordService(nowNanos);
     backlogEndNanos = nowNanos + (step.hasLease() ? 0 : step.leaseNanos());
-    absent.viewChanged(view, linkChecks::addressesOf, this::heldBy, nowNanos, out);
+    absent.viewChanged(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
     absent.all().forEach(resumption::excludeOwnIps);
     absent.all().forEach(this::doubtOwnership);
   }
@@ -181,14 +179,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     }
   }
 
-  /** A peer that has evicted this speaker could not declare what it has taken since. */
-  private List<ServiceIp> heldBy(String peer) {
-    List<ServiceIp> declared = placement.heldBy(peer);
-    return step.hasLease()
-        ? declared
-        : Stream.concat(declared.stream(), table.ledger.overtakenBy(peer).stream()).toList();
-  }
-
   @Override
   public void begin(long nowNanos) {
     recordService(nowNanos);
@@ -216,7 +206,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     resumption.update();
     boolean settled = self.own().effective().settled();
     absent.endUnconfirmed(settled, out);
-    absent.locate(linkChecks::addressesOf);
     absent.update(
         each ->
             each.probes.review(

@@ -60,13 +60,6 @@ final class EvictionSigns {
     takeovers.clear();
   }
 
-  /** The silent members may have merged with the announcing node, and left this speaker out. */
-  void announcedOutside(ServiceIp ip, long nowNanos) {
-    if (isOwn(ip) && silent.keySet().containsAll(members.others())) {
-      evictedNanos = nowNanos;
-    }
-  }
-
   /**
    * Returns whether this speaker counts as evicted now.
    *

@@ -1,14 +1,11 @@
 package dev.starling.core.absence.stall;
 
-import java.util.Set;
-import dev.starling.core.step.OwnLinks;
-import dev.starling.core.Effect;
-import dev.starling.core.Event;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.linkcheck.Reach;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
-import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -43,7 +40,8 @@ final class OutageCheck {
    *
    * @param startNanos when the first probe is due
    */
-  OutageCheck(OwnLinks own, SortedMap<String, LinkEvidence> links, long timeoutNanos, long startNanos) {
+  OutageCheck(
+      OwnLinks own, SortedMap<String, LinkEvidence> links, long timeoutNanos, long startNanos) {
     this.own = own;
     this.links = links.keySet();
     gapNanos = timeoutNanos / ROUNDS_PER_TIMEOUT;

@@ -1,15 +1,12 @@
 package dev.starling.core.absence.stall;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.ownership.OwnerTable;
-import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 

@@ -66,9 +66,6 @@ final class SilentPeer {
   /** Whether the detector knows that its host answers on no link. */
   boolean linksSilent;
 
-  /** Whether its host has answered during this silence. */
-  boolean hostAnswered;
-
   /** When it was last heard. */
   long sinceNanos;
 
@@ -105,8 +102,7 @@ final class SilentPeer {
 
   /** Returns a new set of the IPs that its host serves. */
   Set<ServiceIp> servedIps() {
-    Set<ServiceIp> ips =
-        new HashSet<>(resumed ? lastAnswered : knownOwners.keySet());
+    Set<ServiceIp> ips = new HashSet<>(resumed ? lastAnswered : knownOwners.keySet());
     ips.removeIf(ip -> !node.equals(knownOwners.get(ip)) || unclaimed.contains(ip));
     return ips;
   }

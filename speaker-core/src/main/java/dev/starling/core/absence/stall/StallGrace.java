@@ -1,10 +1,10 @@
 package dev.starling.core.absence.stall;
 
-import dev.starling.core.absence.ProxyTable;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
+import dev.starling.core.absence.ProxyTable;
 import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.absence.stall.SilentPeer.Grace;
 import dev.starling.core.announce.l2.LinkTable;
@@ -18,7 +18,6 @@ import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.OwnerTable;
-import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
@@ -29,9 +28,7 @@ import dev.starling.core.step.wire.FieldSource;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
-import dev.starling.membership.View;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -181,8 +178,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     MemberId member = members.memberWithMac(claim.mac());
     if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
       stopAnswering(claim.ip());
-    } else if (member == null && isAnyPeerSilent() && isPeerMac(claim.mac())) {
-      eviction.announcedOutside(claim.ip(), nowNanos);
     }
   }
 
@@ -247,11 +242,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     return peer;
   }
 
-  private boolean isPeerMac(String mac) {
-    return nodes.hosts().stream()
-        .anyMatch(host -> !host.node().equals(step.node()) && host.hasMac(mac));
-  }
-
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
     if (outage != null && outage.endIfAnswered(reply.link()) && !silent.isEmpty()) {
       out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
@@ -270,7 +260,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
       } else if (!linkChecks.heartbeatsUseOtherLink(peer.node, reply.link())) {
         // A reply on a second link must not hide that the cable of the heartbeats is cut.
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
-        peer.hostAnswered = true;
       }
     }
   }
@@ -329,7 +318,8 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     long startNanos = step.listening().at(nowNanos) - shortestNanos + step.leaseNanos() / 4;
     if (outage == null || outage.wasAnsweredBefore(startNanos)) {
       startNanos = Instants.later(startNanos, step.listening().at(nowNanos));
-      outage = new OutageCheck(step.ownLinks(), linkChecks.evidence(), step.leaseNanos(), startNanos);
+      outage =
+          new OutageCheck(step.ownLinks(), linkChecks.evidence(), step.leaseNanos(), startNanos);
     }
     // A lost carrier is evident without a probe.
     if (linkChecks.evidence().isEmpty() && outage.end()) {
@@ -386,10 +376,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
                 .allMatch(on -> on.getValue().hasMissed(2, step.listening().at(nowNanos)));
     if (peer.linksSilent && !before) {
       out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.LINKS_SILENT));
-      if (peer.hostAnswered && !peer.stalled && members.others().size() == 1) {
-        // A power cut silences both at once, so this may be a pause of the switch.
-        table.tenures.apply(new Evidence.HostAlive(peer.node, nowNanos));
-      }
     }
   }
 

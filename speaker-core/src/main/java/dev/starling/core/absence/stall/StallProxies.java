@@ -12,7 +12,6 @@ import dev.starling.core.ownership.IpRanking;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.StepContext;
-import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
@@ -34,10 +33,9 @@ import org.jspecify.annotations.Nullable;
  * moment, and for a unique IP, only the <i>successor</i> answers, the node that would own the IP
  * next. A late answer of another node would lead clients back to n1.
  *
- * <p>Some IPs need a running speaker: one that n1 has won during its stall, or one that a draining
- * node must hand to n1. They would have no owner for the rest of n1's grace. For those this class
- * sets {@link SilentPeer#neededNanos}, at which {@link StallGrace} revokes the grace. See the
- * script {@code stop-beside-a-stall}.
+ * <p>An IP that n1 wins during its stall needs a running speaker, and would have no owner for the
+ * rest of n1's grace. For such an IP this class sets {@link SilentPeer#neededNanos}, at which
+ * {@link StallGrace} revokes the grace.
  */
 final class StallProxies {
   /** The inputs of the proxy answers, apart from the silent peers. */
@@ -47,8 +45,7 @@ final class StallProxies {
       Standings standings,
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean proxiesUnique,
-      boolean leased,
-      boolean draining) {}
+      boolean leased) {}
 
   private final String node;
   private final StepContext step;
@@ -106,8 +103,7 @@ final class StallProxies {
             table.standings(),
             links.resolve(now.usableLinks()),
             proxiesUnique,
-            step.hasLease(),
-            now.draining());
+            step.hasLease());
     if (!next.equals(input)) {
       input = next;
       proxied = new TreeMap<>();
@@ -148,10 +144,6 @@ final class StallProxies {
         boolean stuck = orphaned || (own && others.size() == 1);
         if (stuck && !now.leased && !ranking.service().unique()) {
           neededNanos = Instants.earlier(neededNanos, nowNanos + step.leaseNanos());
-        } else if (now.draining
-            && node.equals(owner)
-            && blocksHandover(peer, ranking, all, others)) {
-          neededNanos = Instants.earlier(neededNanos, nowNanos + Delays.SUCCESSOR_NANOS);
         }
       } else if (terms.uniqueRoutes().contains(ranking.ip())) {
         neededNanos = nowNanos;
@@ -182,28 +174,11 @@ final class StallProxies {
       IpRanking ranking = table.rankings().get(ip);
       if (ranking != null
           && !terms.uniqueRoutes().contains(ip)
-          && table
-              .owners()
-              .getOrDefault(ip, peer.resumed ? "" : peer.node)
-              .equals(peer.node)
+          && table.owners().getOrDefault(ip, peer.resumed ? "" : peer.node).equals(peer.node)
           && node.equals(ranking.successor(peer.node, facts))) {
         proxyOnLinks(peer, ranking, now, !ranking.service().unique() || now.proxiesUnique);
       }
     }
-  }
-
-  /*
-   * A draining speaker stays the owner in its own election. Of three nodes, the third cannot evict
-   * a stalled successor without this speaker's alert. If all peers are silent, it may be deaf.
-   */
-  private boolean blocksHandover(
-      SilentPeer peer,
-      IpRanking ranking,
-      SortedMap<String, NodeFacts> all,
-      SortedMap<String, NodeFacts> others) {
-    return peer.node.equals(ranking.successor(node, all))
-        && silent.size() < members.others().size()
-        && ranking.successor(node, others) != null;
   }
 
   /*

@@ -1,6 +1,5 @@
 package dev.starling.core.announce.bgp;
 
-import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
@@ -8,6 +7,7 @@ import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.QuorumStatus;
+import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.ownership.Advertiser;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
@@ -111,16 +111,9 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   /** Whether some service has {@code ownerOnly}, so that the election and the lease matter. */
   private boolean elects;
 
-  /**
-   * Creates an advertiser without routes.
-   *
-   */
+  /** Creates an advertiser without routes. */
   public BgpAdvertiser(
-      StepContext step,
-      LocalNode self,
-      OwnerTable table,
-      LocalRank rank,
-      NodeRecords nodes) {
+      StepContext step, LocalNode self, OwnerTable table, LocalRank rank, NodeRecords nodes) {
     this.step = step;
     this.table = table;
     this.nodes = nodes;

@@ -1,11 +1,11 @@
 package dev.starling.core.announce.l2;
 
-import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;

@@ -1,9 +1,6 @@
 package dev.starling.core.announce.l2;
 
-import dev.starling.core.cluster.nodes.DescribedHost;
-import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
@@ -12,6 +9,8 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.WeakEvidence;
+import dev.starling.core.cluster.nodes.DescribedHost;
+import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.ownership.Advertiser;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
@@ -34,7 +33,6 @@ import dev.starling.membership.View;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -319,8 +317,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     boolean lower = link.mac() != null && claim.mac().compareTo(link.mac()) < 0;
     lastClaim = claim;
     boolean member = members.memberWithMac(claim.mac()) != null;
-    probe.answeredBy(
-        claim.ip(), claim.mac(), member, isByLastOwner(claim), listening.at(nowNanos));
+    probe.answeredBy(claim.ip(), claim.mac(), member, isByLastOwner(claim), listening.at(nowNanos));
     deference.claimedByAnother(claim.ip());
     boolean defers = deference.defers(claim.ip());
     // The larger group may have a quorum, and then it does not yield to a lower MAC address.

@@ -1,15 +1,15 @@
 package dev.starling.core.announce.l2;
 
-import dev.starling.core.step.Part;
-import dev.starling.core.cluster.nodes.SpeakerRecord.Contact;
-import dev.starling.core.cluster.nodes.NodeRecords;
-import dev.starling.core.cluster.QuorumTracker;
-import dev.starling.core.cluster.QuorumStatus;
-import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.Effect;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.cluster.LocalMemberState;
+import dev.starling.core.cluster.QuorumStatus;
+import dev.starling.core.cluster.QuorumTracker;
+import dev.starling.core.cluster.nodes.NodeRecords;
+import dev.starling.core.cluster.nodes.SpeakerRecord.Contact;
 import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;

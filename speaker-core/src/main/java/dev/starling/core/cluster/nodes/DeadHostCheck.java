@@ -1,11 +1,7 @@
 package dev.starling.core.cluster.nodes;
 
-import dev.starling.core.Effect;
-import dev.starling.core.Event;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
-import dev.starling.election.ServiceIp;
-import java.util.List;
 
 /**
  * Tells, on one link, the death of a restarting host from an outage of the node that probes it.

@@ -23,9 +23,6 @@ public record Departure(
     Set<MacAddress> macs,
     SortedMap<String, ServiceIp> addresses,
     List<ServiceIp> held) {
-  public Departure at(SortedMap<String, ServiceIp> present) {
-    return new Departure(node, member, planned, graceMillis, macs, present, held);
-  }
 
   public boolean hasMac(String mac) {
     return MacAddress.parse(mac).filter(macs::contains).isPresent();

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * RestartSimTest}.
  */
 public final class InGrace {
-  private Departure departure;
+  private final Departure departure;
   public final long endNanos;
 
   /** Whether the previous speaker left this grace, for a peer that may well be running. */
@@ -83,11 +83,6 @@ public final class InGrace {
 
   public String node() {
     return departure.node();
-  }
-
-  /** Sets the addresses of a host that left while this node had no link. */
-  public void locate(SortedMap<String, ServiceIp> addresses) {
-    departure = departure.at(addresses);
   }
 
   /** Takes the proxies of an election, in which this speaker's node is {@code self}. */

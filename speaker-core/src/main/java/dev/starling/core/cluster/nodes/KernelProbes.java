@@ -1,18 +1,15 @@
 package dev.starling.core.cluster.nodes;
 
-import java.util.function.Predicate;
-import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
-import dev.starling.election.ServiceIp;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

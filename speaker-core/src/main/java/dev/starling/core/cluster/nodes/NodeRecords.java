@@ -1,7 +1,5 @@
 package dev.starling.core.cluster.nodes;
 
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
@@ -23,6 +21,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,5 +217,4 @@ public final class NodeRecords implements Part {
   public List<InGrace> graces() {
     return graces;
   }
-
 }

@@ -1,12 +1,10 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.step.StepContext;
-import dev.starling.core.step.Feedback;
 import dev.starling.core.health.serviceprobe.ServiceProbes;
-import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.ownership.placement.LocalRank;
+import dev.starling.core.step.Feedback;
+import dev.starling.core.step.StepContext;
 import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * What the other parts know about a node's fitness for a <i>share</i>, its part of a balanced IP's
@@ -21,8 +19,7 @@ import java.util.function.Supplier;
  * @param rank this node's health and other demotions
  * @param probes the tests of this node's services and rules
  */
-public record Admission(
-    LocalRank rank, ServiceProbes probes, StepContext step) {
+public record Admission(LocalRank rank, ServiceProbes probes, StepContext step) {
   /** Whether the node waits out a delay after repeated failures, for this service or for all. */
   boolean isDamped(String node, String service) {
     for (Feedback.Delayed each : step.feedback().failbackDelays()) {

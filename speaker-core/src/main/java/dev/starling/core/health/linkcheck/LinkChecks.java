@@ -1,12 +1,12 @@
 package dev.starling.core.health.linkcheck;
 
-import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.links.LinkPolicy;

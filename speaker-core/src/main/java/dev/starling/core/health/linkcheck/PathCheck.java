@@ -2,9 +2,9 @@ package dev.starling.core.health.linkcheck;
 
 import static dev.starling.core.step.time.Instants.NEVER;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.step.OwnLinks;
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.time.Instants;

@@ -115,16 +115,6 @@ public final class OwnerLedger {
     return entries.getOrDefault(ip, UNKNOWN).overtaken;
   }
 
-  /** Returns the IPs that a node serves, although this speaker's election has missed their move. */
-  public List<ServiceIp> overtakenBy(String node) {
-    return entries.entrySet().stream()
-        .filter(it -> it.getValue().overtaken && node.equals(it.getValue().served))
-        .filter(it -> node.equals(it.getValue().announced))
-        .map(Map.Entry::getKey)
-        .sorted()
-        .toList();
-  }
-
   void servedByAnnouncer(ServiceIp ip) {
     entry(ip).served = announcer(ip);
   }

@@ -1,8 +1,5 @@
 package dev.starling.core.ownership.ledger;
 
-import dev.starling.election.ServiceIp;
-import java.util.Set;
-
 /**
  * A node for which this speaker leaves IPs free, with the reason.
  *
@@ -29,5 +26,4 @@ public record Reservation(Reason reason, String node) {
       return new Reservation(this, node);
     }
   }
-
 }

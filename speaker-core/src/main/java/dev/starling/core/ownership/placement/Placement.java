@@ -4,7 +4,6 @@ import dev.starling.core.Description;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.MemberTable;
-import dev.starling.core.cluster.PeerField;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
@@ -14,9 +13,7 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -287,8 +284,7 @@ public final class Placement implements Part, FieldSource {
       names.retainAll(members.knownNodes());
       names.remove(node);
       names.removeIf(name -> !members.sharesServicesWith(name));
-      names.removeIf(
-          name -> peers.of(name).digest() == own.latest().digest());
+      names.removeIf(name -> peers.of(name).digest() == own.latest().digest());
     }
     return names;
   }

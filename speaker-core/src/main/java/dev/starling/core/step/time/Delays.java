@@ -35,9 +35,6 @@ public final class Delays {
   /** The longest wait for the successors' acknowledgements before a drain takes effect. */
   public static final long DRAIN_NANOS = 1_000_000_000L;
 
-  /** How long a drain waits for a stalled successor. The next one needs the rest of its time. */
-  public static final long SUCCESSOR_NANOS = DRAIN_NANOS / 2;
-
   /** The head start of an owner whose host answers: time to probe for its IPs and reclaim them. */
   public static final long RESUME_NANOS = 500_000_000L;
 
@@ -72,10 +69,5 @@ public final class Delays {
   /** A member that is slow to settle keeps its IPs as long as a stalled one does. */
   public static long resettleNanos(long stallGraceNanos) {
     return Math.max(REJOIN_NANOS, stallGraceNanos);
-  }
-
-  /** A member that stalls while it settles keeps its IPs until it is evicted, and could resume. */
-  public static long stalledResettleNanos(long stallGraceNanos) {
-    return stallGraceNanos + RESUME_NANOS;
   }
 }

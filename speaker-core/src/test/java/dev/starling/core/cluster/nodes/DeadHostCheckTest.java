@@ -2,11 +2,11 @@ package dev.starling.core.cluster.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.nodes.KernelProbes.Witnesses;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;

@@ -1,6 +1,5 @@
 package dev.starling.core.absence.primary.probe;
 
-import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
@@ -9,6 +8,7 @@ import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.health.linkcheck.LinkChecks;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;

@@ -1,9 +1,8 @@
 package dev.starling.core.absence.primary.probe;
 
-import dev.starling.core.step.OwnLinks;
-import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.time.Instants;

@@ -1,6 +1,5 @@
 package dev.starling.core.absence.primary.probe;
 
-import dev.starling.core.step.OwnLinks;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.LinkState;
@@ -10,6 +9,7 @@ import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.linkcheck.Reach;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +58,9 @@ final class TieLinks {
   void record(Event event) {
     switch (event) {
       case Event.LinkAddressed next ->
-          links.computeIfAbsent(next.link(), name -> new TieLink(name, own)).configure(next, starting);
+          links
+              .computeIfAbsent(next.link(), name -> new TieLink(name, own))
+              .configure(next, starting);
       case Event.LinkSeen(LinkState state) when links.containsKey(state.name()) -> {
         links.get(state.name()).present = state.present();
         links.values().removeIf(TieLink::isForgotten);

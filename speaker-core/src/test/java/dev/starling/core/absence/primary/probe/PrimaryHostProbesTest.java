@@ -2,13 +2,13 @@ package dev.starling.core.absence.primary.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.step.OwnLinks;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
