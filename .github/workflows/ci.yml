@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 env:
-  # The weekly run has the long parts instead, and the search.
+  # The weekly run has the long parts in place of the gate's, and the search.
   LONG: ${{ github.event_name == 'schedule' && '--long' || '' }}
   # Optional: other servers than Debian's own for FRR 10 and the guest kernels.
   DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
@@ -33,12 +33,12 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-24.04
-    # This runner has no micromamba, so Go builds Kubernetes and MetalLB: 15 minutes or more without
-    # the cache.
+    # This runner has no micromamba, so Go builds Kubernetes, and for the long parts MetalLB too:
+    # 15 minutes or more without the cache.
     timeout-minutes: 75
     env:
       STARLING_KUBE_ASSETS: ${{ github.workspace }}/.kube
-      SYSTEM_TESTS: ${{ !contains(fromJSON('["lint", "unit", "simulations", "mixed", "fuzz", "adapters"]'), matrix.part) }}
+      SYSTEM_TESTS: ${{ !contains(fromJSON('["lint", "unit", "simulations", "mixed", "adapters"]'), matrix.part) }}
     steps:
       # The upgrade tests build the last release from the history, which .ci/lint reads too.
       - uses: actions/checkout@v6
@@ -63,12 +63,12 @@ jobs:
         with:
           go-version: "1.27"
           cache: false
-      # All parts need the same Kubernetes, so it has a cache of its own.
+      # All long parts need the same Kubernetes, so it has a cache of its own.
       - uses: actions/cache@v5
         if: env.SYSTEM_TESTS == 'true'
         with:
           path: .kube
-          key: kube-${{ runner.arch }}-${{ hashFiles('chaos-tests/kube/**') }}
+          key: kube-${{ runner.arch }}${{ env.LONG }}-${{ hashFiles('chaos-tests/kube/**') }}
       # The last release, FRR, Helm, guest kernels and servers. Each part fetches other ones.
       - uses: actions/cache@v5
         if: env.SYSTEM_TESTS == 'true'
@@ -76,7 +76,7 @@ jobs:
           path: ~/.cache/starling
           key: starling-${{ runner.arch }}-${{ matrix.part }}${{ env.LONG }}-${{ hashFiles('bin/lib/baseline', 'bin/lib/debian.sh', 'bin/lib/frr-*', 'chaos-tests/**', '!chaos-tests/src/**', '!chaos-tests/target/**') }}
       - if: env.SYSTEM_TESTS == 'true'
-        run: chaos-tests/kube/build all metallb
+        run: chaos-tests/kube/build ${LONG:+all metallb}
       # Namespaces and raw frames need root. sudo would take Go from the PATH, and Maven would use
       # root's repository, which is not cached.
       - run: >-

@@ -64,7 +64,7 @@ run_steps() {
 }
 
 run_with_maven() {
-  local tests families first=(--threads 1C package -Daot.skip "${write_test_classpath[@]}")
+  local tests first=(--threads 1C package -Daot.skip "${write_test_classpath[@]}")
   [[ -n $simulate ]] || profiles+=(-Pno-simulations)
   case $part in
     module)
@@ -77,10 +77,7 @@ run_with_maven() {
     *) [[ -n $built ]] || build ;;
   esac || return
   [[ -z $fuzz ]] || bin/fuzz --seconds 5 || return
-  if [[ $part == all || $part == system ]]; then
-    mapfile -t families < <(bin/lib/test-classes --families | cut -d' ' -f1)
-    bin/lib/test-tools "${families[@]}" || return
-  fi
+  [[ ! $part =~ ^(all|system)$ ]] || bin/lib/test-tools || return
   case $part in
     simulations) maven test -Pbuilt,simulations -Dtests.jit=4 -Dmaven.resources.skip -Dexec.skip ;;
     basic | adapters) maven verify -Pbuilt,basic ;;

@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A lab neither joins nor leaves CI without a change of the table in this module's README. */
+/** A lab neither joins nor leaves the gate without a change of the table in the README. */
 class AcceptanceSetTest {
   private static final Pattern OUTSIDE = Pattern.compile("(?m)^@Tag\\(\"(long|light)\"\\)");
   private static final Pattern NAME = Pattern.compile("`(\\w+IT)`");
 
   @Test
-  void ciStartsExactlyTheNamedLabs() throws IOException {
+  void theGateStartsExactlyTheNamedLabs() throws IOException {
     String page = Files.readString(Path.of("README.md"));
     String section = page.split("## The acceptance set", 2)[1].split("\n## ", 2)[0];
     List<String> started = new ArrayList<>();

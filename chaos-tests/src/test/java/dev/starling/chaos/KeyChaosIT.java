@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SharedLab("five-hosts")
 @Tag("hosts")
 @Tag("security")
+@Tag("long")
 class KeyChaosIT extends ChaosCase {
   /** How long a failure that moves no IP lasts once everybody who can has the new key. */
   private static final int FAILURE_MILLIS = 1_000;
@@ -112,7 +113,6 @@ class KeyChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void theKeyMayChangeWhileAllStart() {
     nodes.forEach(this::kill);
     Watch watch = Watch.start(lab);
@@ -127,24 +127,10 @@ class KeyChaosIT extends ChaosCase {
     watch.briefOverlap().clientEndsAt(owner);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"CRASH", "SPLIT"})
-  void theKeyMayChangeBesideAFailure(Failure failure) {
-    changeBeside(failure);
-  }
-
-  @ParameterizedTest
-  @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"CRASH", "SPLIT"})
-  @Tag("long")
-  void theKeyMayChangeBesideAnyFailure(Failure failure) {
-    changeBeside(failure);
-  }
-
   /** The owner is one of those that get the new key late. */
-  private void changeBeside(Failure failure) {
-
+  @ParameterizedTest
+  @EnumSource
+  void theKeyMayChangeBesideAnyFailure(Failure failure) {
     String next = SpeakerFiles.newKey();
     Watch watch = Watch.start(lab);
     keys.give(nodes.subList(0, 2), next);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What happens to the network between five nodes. */
 @SharedLab("five-hosts")
 @Tag("hosts")
+@Tag("long")
 class NetworkChaosIT extends ChaosCase {
   private static final int PROBES_A_SECOND = 200;
   private static final int FLAP_MILLIS = 300;
@@ -67,7 +68,6 @@ class NetworkChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void aSplitMayComeAgainAndAgain() {
     List<String> small = Injector.minority(lab.plan());
     Watch watch = Watch.start(lab);
@@ -153,7 +153,6 @@ class NetworkChaosIT extends ChaosCase {
 
   /** Each link in turn goes down for 300 ms, the next as soon as it is back. */
   @Test
-  @Tag("long")
   void linksThatFlapInTurnForAMinuteMakeTwoOwnersForMomentsAtMost() {
     Watch watch = Watch.start(lab);
     long end = System.nanoTime() + 60_000_000_000L;
@@ -170,7 +169,6 @@ class NetworkChaosIT extends ChaosCase {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void theLinkOfTheOwnerOrAllAtOnceMayFlapForAMinuteWhileTheKeyChanges(boolean all) {
     List<String> some = all ? nodes : List.of(owner);
     String key = SpeakerFiles.newKey();

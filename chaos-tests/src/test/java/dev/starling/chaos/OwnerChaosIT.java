@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What happens to the owner of both service IPs, five nodes, each time from a steady state. */
 @SharedLab("five-hosts")
 @Tag("hosts")
+@Tag("long")
 class OwnerChaosIT extends ChaosCase {
 
   /** Whoever comes back takes the IPs back in a planned move, whatever had happened to it. */
@@ -115,7 +116,6 @@ class OwnerChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void allCanBeRestartedOneByOneWithoutALoss() {
     Watch watch = Watch.start(lab);
     for (String node : nodes) {

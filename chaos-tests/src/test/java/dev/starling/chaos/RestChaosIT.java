@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** The threads beside the heartbeats sleep while nothing happens. */
 @SharedLab("five-hosts")
 @Tag("hosts")
+@Tag("long")
 class RestChaosIT extends ChaosCase {
   private static final long WINDOW_MILLIS = 3_000;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Service IPs of which no two nodes may ever answer, not even in two parts of a segment. */
 @SharedLab("five-hosts")
 @Tag("hosts")
+@Tag("long")
 class UniqueChaosIT extends ChaosCase {
   private static final Duration TIMEOUT = Duration.ofMillis(200);
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("attacked")
 @Tag("security")
 @Tag("alone")
+@Tag("long")
 class ForgeryAttackIT extends AttackCase {
   private String sender;
   private String receiver;
@@ -59,7 +60,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void whatWasHeldBackIsLetInOnceAndNeverAgain() {
     Datagram held = undelivered();
     long opened = Ledger.of(lab, receiver).count("opened");
@@ -68,7 +68,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void aChangedBitInTheHeaderIsNoticed() {
     Datagram held = undelivered();
     SortedMap<String, Long> all = new TreeMap<>();
@@ -108,7 +107,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void aTruncationOfAnyLengthIsRefused() {
     Datagram held = undelivered();
     byte[] whole = held.payload();
@@ -127,7 +125,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void anExtensionOfAnyKindIsRefused() {
     Datagram held = undelivered();
     byte[] whole = held.payload();
@@ -146,7 +143,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void aPartOfADatagramDoesNothing() {
     Datagram held = undelivered();
     List<byte[]> frames = stranger.frames(held.carrying(Arrays.copyOf(held.payload(), 60_000)));
@@ -157,7 +153,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void aStrangersOwnAddressIsNotEvenRead() {
     Datagram own = undelivered().from(new Datagram.End(Stranger.IPV4, Stranger.PORT));
 
@@ -169,7 +164,6 @@ class ForgeryAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void anOldTimeOrAForeignSessionOpensNothing() {
     Datagram held = undelivered();
     byte[] sealed = held.payload();

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * program has port 179 on n1, and the router starts after the speakers.
  */
 @Tag("bgp")
+@Tag("long")
 class RoutesIT extends BgpCase {
   private static final List<String> STRICT = List.of("198.51.100.101", "2001:db8::101");
   private static final List<String> LENIENT = List.of("198.51.100.102");

@@ -37,6 +37,7 @@ import tools.jackson.databind.ObjectMapper;
 /** Makes each mistake on real namespaces, reads the doctor's finding, and runs the printed fix. */
 @Steps
 @Tag("status")
+@Tag("long")
 final class DoctorIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String STRANGER = "stranger";

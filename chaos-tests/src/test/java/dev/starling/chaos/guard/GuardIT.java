@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The guard, real daemons and BIRD. The test configures FRR itself, in the speaker's place. */
 @Tag("bgp")
 @Tag("light")
+@Tag("long")
 class GuardIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofMillis(500);

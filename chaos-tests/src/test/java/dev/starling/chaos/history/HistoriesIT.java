@@ -14,22 +14,14 @@ import org.junit.jupiter.api.Test;
 /** The histories of {@code bin/soak}. The output has the story of a failed one. */
 @Tag("endurance")
 @Tag("alone")
+@Tag("long")
 class HistoriesIT {
-  /** Their result depends on no race between a fault's end and a timeout of the speakers. */
-  private static final List<String> STEADY = List.of("single-faults");
-
-  @Test
-  void theSteadyScriptsPass() {
-    assertAllPass(scripts().filter(each -> STEADY.contains(each.name())).toList());
-  }
-
   /** With {@code -Dshard=K/N} it plays every Nth script, from the Kth on. */
   @Test
-  @Tag("long")
-  void theOtherScriptsPass() {
+  void theStoredScriptsPass() {
     Shard shard = Shard.parse(System.getProperty("shard", "1/1"));
 
-    assertAllPass(shard.of(scripts().filter(each -> !STEADY.contains(each.name())).toList()));
+    assertAllPass(shard.of(scripts().toList()));
   }
 
   private static Stream<History> scripts() {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Steps
 @Tag("packages")
 @Tag("alone")
+@Tag("long")
 @SuppressWarnings("NullAway.Init")
 class HostLifeIT {
   private static final String SAVE = "echo \"$1\" >/etc/starling/starling.yaml";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Steps
 @Tag("packages")
+@Tag("long")
 class HostPackagesIT {
   private static final String UNPACKED = "/opt/my programs";
   private static final String FILES = "cd /etc/starling; stat -c '%n %a %U' *; sha256sum *";

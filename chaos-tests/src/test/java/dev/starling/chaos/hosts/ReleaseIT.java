@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code bin/release} on tiny images, with stand-ins for the programs that upload. */
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 class ReleaseIT {
   private static final String IMAGE = "images.example.com/team/starling";
   private static final String RELEASE = "PATH=$PWD/stub:$PATH STARLING_IMAGE=$1 bin/release $2 $3";

@@ -35,6 +35,7 @@ import tools.jackson.databind.ObjectMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 class ImageIT {
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(8);
   private static final long UNPACKED_BYTES_GOAL = 135_000_000;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Steps
 @Tag("control-plane")
 @Tag("alone")
+@Tag("long")
 class ApiServerAddressIT {
   /** Last by the hash, so each node that joins would take the IP if nothing held it back. */
   private static final String FIRST = RANKED.getLast();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Health checks and commands of a pair of real speakers, as a client and a script see them. */
 @Tag("hosts")
+@Tag("long")
 class ApplicationIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final String CHECK = "checks: [{tcp: " + Application.PORT + "}]";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("three-hosts")
 @Tag("connections")
 @Tag("alone")
+@Tag("long")
 class BalanceIT extends ConnectionsCase {
   /** The lab's own probes use other ports, and so still find the owner. */
   private static final String WEB = "balance: {ports: [80, " + NamedServers.PORT + "]}";
@@ -158,7 +159,6 @@ class BalanceIT extends ConnectionsCase {
   }
 
   @Test
-  @Tag("long")
   void anOwnerThatReturnsLeavesTheConnectionsOfTheOtherNodesAlone() throws IOException {
     cutPower(owner);
     Steadiness.await(lab, Steadiness.Expected.of(others(owner)));
@@ -175,7 +175,6 @@ class BalanceIT extends ConnectionsCase {
 
   /** As on overloaded hosts, each speaker runs for 20 ms at a time, with up to 0.6 s in between. */
   @Test
-  @Tag("long")
   void connectionsSurviveStarvedSpeakers() throws IOException {
     List<Served> open = connect(60);
 
@@ -193,7 +192,6 @@ class BalanceIT extends ConnectionsCase {
   }
 
   @Test
-  @Tag("long")
   void connectionsSurviveANewWeightAndTheEndOfBalancing() throws IOException {
     List<Served> open = connect(60);
     try {
@@ -235,7 +233,6 @@ class BalanceIT extends ConnectionsCase {
   }
 
   @Test
-  @Tag("long")
   void aNodeWhosePolicyAdmitsOnlyTheNodesLosesItsShare() {
     Namespace host = lab.network().node(heir);
     addPolicy(host, "input", "saddr", "tcp dport " + NamedServers.PORT + " reject with tcp reset");
@@ -259,7 +256,6 @@ class BalanceIT extends ConnectionsCase {
   }
 
   @Test
-  @Tag("long")
   void anOwnerWhoseEgressPolicyAdmitsOnlyTheNodesServesAlone() {
     Namespace host = lab.network().node(owner);
     addPolicy(host, "output", "daddr", "meta l4proto tcp ct state untracked drop");

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("three-hosts")
 @Tag("connections")
 @Tag("alone")
+@Tag("long")
 class KeptConnectionsIT extends ConnectionsCase {
   private static final String FIREWALL =
       """
@@ -275,7 +276,6 @@ class KeptConnectionsIT extends ConnectionsCase {
   }
 
   @Test
-  @Tag("long")
   void aStoppedNodeServesBeyondTheLifetimeOfItsRules() {
     try (Clients clients = clientsOf(owner)) {
       stop(owner);
@@ -286,7 +286,6 @@ class KeptConnectionsIT extends ConnectionsCase {
   }
 
   @Test
-  @Tag("long")
   void aSpeakerThatStaysDeadLeavesNoRulesAndNoHangingClients() {
     // Rules that lead to an older holder last for a whole drain.
     awaitNoDrain();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SharedLab("three-hosts")
 @Tag("hosts")
 @Tag("alone")
+@Tag("long")
 class RestartIT extends ServedCase {
   private static final int NODES = 3;
   private static final int CONNECTIONS = 100;
@@ -142,7 +143,6 @@ class RestartIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void theIpsMoveAtTheEndOfTheGrace() {
     Watch watch = Watch.since(lab, end(Posix.SIGUSR1));
 
@@ -157,7 +157,6 @@ class RestartIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void aSpeakerThatReturnsDrainedRemovesTheAddressesOfItsPredecessor() {
     end(Posix.SIGUSR1);
     lab.files().configure(owner, lab.files().settings(owner).withDrain(true));

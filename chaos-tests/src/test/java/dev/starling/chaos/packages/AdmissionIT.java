@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("packages")
 @Tag("security")
 @Tag("light")
+@Tag("long")
 final class AdmissionIT extends PackageCase {
   /** The API server takes up a changed policy or role a moment later. */
   private static final Duration LIMIT = Duration.ofMinutes(1);

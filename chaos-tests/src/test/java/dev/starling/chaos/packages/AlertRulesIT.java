@@ -18,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Prometheus' own engine evaluates the alert rules on the series in {@code alert-cases.yaml}. */
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 final class AlertRulesIT {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 

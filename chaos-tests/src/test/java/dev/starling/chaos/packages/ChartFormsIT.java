@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compares the chart's check of each setting with the speaker's parser. */
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 final class ChartFormsIT {
   private static final String SAMPLES =
       """

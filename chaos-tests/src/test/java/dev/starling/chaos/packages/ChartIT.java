@@ -35,6 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 final class ChartIT {
   private static final String NAMESPACE = "mine";
   private static final String DIGEST = "starling.dev/restart-settings";

@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 /** The values that most charts have, rendered without a cluster as Argo CD does. */
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 final class ChartValuesIT {
   static final Path USUAL =
       PackageFiles.HOME.resolve("chaos-tests/src/test/resources/packages/usual-values.yaml");

@@ -35,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The README's commands with a registry, Helm and Pods, the plugin, an upgrade and the removal. */
 @Tag("packages")
 @Tag("alone")
+@Tag("long")
 final class HelmInstallIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int NODES = 2;
@@ -102,7 +103,6 @@ final class HelmInstallIT {
 
   /** Helm 3 computes a three-way patch. */
   @Test
-  @Tag("long")
   void helm3InstallsUpgradesAndRemoves() throws IOException, InterruptedException {
     installUpgradeAndRemove(3);
   }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("packages")
 @Tag("upgrade")
 @Tag("light")
+@Tag("long")
 final class HelmReleaseIT extends PackageCase {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -70,7 +71,6 @@ final class HelmReleaseIT extends PackageCase {
   }
 
   @Test
-  @Tag("long")
   void helm3UpgradesTheBaselineInPlace() throws IOException {
     upgrade(3);
   }
@@ -114,7 +114,6 @@ final class HelmReleaseIT extends PackageCase {
   }
 
   @Test
-  @Tag("long")
   void theNotesAdmitThePodsThatRestrictedRejects() throws IOException {
     installUnderPodSecurity(4, "restricted");
   }
@@ -137,7 +136,6 @@ final class HelmReleaseIT extends PackageCase {
   }
 
   @Test
-  @Tag("long")
   void theNotesTheDoctorAndTheGuardsFollowTheOverrides() throws IOException {
     use(4);
     kubectl.run("create", "namespace", "network");

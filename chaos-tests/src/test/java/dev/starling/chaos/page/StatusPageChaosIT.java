@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * l2-speaker/status-page/test}.
  */
 @Tag("status")
+@Tag("long")
 class StatusPageChaosIT {
   private static final String RUN = Needs.home().resolve("l2-speaker/status-page/run").toString();
   private static final String MARKUP = "'<img src=x onerror=alert(1)>'";

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @ParameterizedTest(name = "-Dseed={0}")
 @ArgumentsSource(Seeded.Provider.class)
 public @interface Seeded {
-  /** How many seeds CI runs. */
+  /** How many seeds {@code bin/test --simulations} runs. */
   int value();
 
   /** Passes the seeds to JUnit. */

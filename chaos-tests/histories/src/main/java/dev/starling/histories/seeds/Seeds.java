@@ -22,12 +22,12 @@ public final class Seeds {
     return Math.max(FEWEST, COUNT / divisor);
   }
 
-  /** The number of seeds for a simulation that runs {@code usual} ones in CI. */
+  /** The number of seeds for a simulation that runs {@code usual} ones by default. */
   public static int scaled(int usual) {
     return Math.toIntExact(Math.max(Math.min(usual, FEWEST), (long) usual * COUNT / USUAL));
   }
 
-  /** The seeds of a simulation that runs {@code usual} ones in CI. */
+  /** The seeds of a simulation that runs {@code usual} ones by default. */
   public static long[] of(int usual) {
     return first(scaled(usual)).toArray();
   }

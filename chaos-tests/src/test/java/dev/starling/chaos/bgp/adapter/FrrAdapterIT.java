@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Drives real FRR daemons, and checks what BIRD receives. {@link Peers} has both sides. */
 @Tag("bgp")
 @Tag("light")
+@Tag("long")
 class FrrAdapterIT {
   @ParameterizedTest
   @ValueSource(strings = {"8", "10"})

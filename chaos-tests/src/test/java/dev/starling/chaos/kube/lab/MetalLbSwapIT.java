@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * speakers, and a real garbage collector. The test does the work of the kubelets.
  */
 @Tag("migration")
+@Tag("long")
 class MetalLbSwapIT extends SwapCase {
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
   private static final int SECOND_OBSERVER = 239;
@@ -116,7 +117,6 @@ class MetalLbSwapIT extends SwapCase {
   }
 
   @Test
-  @Tag("long")
   void theWayBackMovesNoIpAndLosesNoProbe() throws IOException {
     Map<String, SortedSet<String>> before = lately();
     returnToMetalLb(before, replaceMetalLb());

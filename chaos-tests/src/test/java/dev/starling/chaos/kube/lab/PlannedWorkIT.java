@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("kubernetes")
 @Tag("connections")
 @Tag("alone")
+@Tag("long")
 class PlannedWorkIT {
   /** Requests recover within a second of a node's death; the rest is for a busy machine. */
   private static final long RECOVERY_MILLIS = 10_000;
