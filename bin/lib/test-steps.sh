@@ -60,6 +60,7 @@ run_steps() {
   case $part in
     all | system) test_step 'Running the system tests' system_tests ;;
     family) test_step "Running the system tests of $family" family_tests ;;
+    overdue) bin/lib/run-overdue $((minutes * 60)) "${options[@]}" || tests_failed=yes ;;
   esac
 }
 

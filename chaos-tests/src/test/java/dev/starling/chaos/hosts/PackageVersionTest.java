@@ -48,6 +48,16 @@ class PackageVersionTest {
   }
 
   @Test
+  void aNotedPassOfALongTestIsNoChange() {
+    shell.run("mkdir .ci; touch .ci/long-passes.txt; git add .ci");
+    String clean = commit(1_900_000_000);
+
+    shell.run("echo a pass >.ci/long-passes.txt");
+
+    assertThat(version()).isEqualTo(clean).doesNotContain("dirty");
+  }
+
+  @Test
   void aShallowCloneAndASourceArchiveSortAfterEarlierCommits() {
     String earlier = commit(1_900_000_000);
     commit(1_900_000_001);
