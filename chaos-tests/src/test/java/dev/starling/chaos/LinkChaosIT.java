@@ -93,8 +93,8 @@ class LinkChaosIT extends ChaosCase {
   }
 
   @Test
-  void aNewHardwareAddressIsAnnounced() {
-    changeHardwareAddress();
+  void aNewHardwareAddressIsAnnouncedEvenDuringARotation() {
+    keys.rotateAround(this::changeHardwareAddress);
   }
 
   private void changeHardwareAddress() {
@@ -118,8 +118,13 @@ class LinkChaosIT extends ChaosCase {
   }
 
   @Test
-  void ipv6WorksThroughASwitchThatSnoops() {
-    failOverWhileTheSwitchSnoops();
+  void ipv6WorksThroughASwitchThatSnoopsEvenDuringARotation() {
+    keys.rotateAround(
+        () -> {
+          failOverWhileTheSwitchSnoops();
+          lab.network().heal();
+          Steadiness.await(lab);
+        });
   }
 
   private void failOverWhileTheSwitchSnoops() {
@@ -140,21 +145,6 @@ class LinkChaosIT extends ChaosCase {
     } finally {
       lab.network().snoopNoMore();
     }
-  }
-
-  @Test
-  void aHardwareAddressMayChangeDuringARotation() {
-    keys.rotateAround(this::changeHardwareAddress);
-  }
-
-  @Test
-  void aSwitchMaySnoopDuringARotation() {
-    keys.rotateAround(
-        () -> {
-          failOverWhileTheSwitchSnoops();
-          lab.network().heal();
-          Steadiness.await(lab);
-        });
   }
 
   /** The ports to which the switch forwards questions for the IPv6 service IP. */

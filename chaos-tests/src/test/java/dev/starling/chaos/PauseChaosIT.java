@@ -9,8 +9,6 @@ import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to the time of a speaker: it is paused, or the machine is busy. */
 @SharedLab("five-hosts")
@@ -22,11 +20,10 @@ class PauseChaosIT extends ChaosCase {
 
   private static final int STRAIN_PARTS_MAX = 8;
 
-  /** The longer pause ends together with the stall grace. {@link OwnerChaosIT} outlasts it. */
-  @ParameterizedTest
-  @ValueSource(ints = {300, 3_100})
-  void aPausedOwnerNeverAnswersBesideAnother(int millis) {
-    pauseOwnerFor(millis);
+  /** {@link LabIT} has a shorter pause, and {@link OwnerChaosIT} a longer one. */
+  @Test
+  void anOwnerWhosePauseEndsWithTheStallGraceNeverAnswersBesideAnother() {
+    pauseOwnerFor(3_100);
   }
 
   @Test

@@ -56,13 +56,8 @@ class TwoLinksChaosIT extends ChaosCase {
   }
 
   @Test
-  void aLinkMayLoseItsCarrierDuringARotation() {
+  void theIpsOfALinkWithoutCarrierMoveAndNoOthersEvenDuringARotation() {
     keys.rotateAround(this::cutAndMendTheFirstLink);
-  }
-
-  @Test
-  void theIpsOfALinkWithoutCarrierMoveAndNoOthers() {
-    cutAndMendTheFirstLink();
   }
 
   private void cutAndMendTheFirstLink() {
