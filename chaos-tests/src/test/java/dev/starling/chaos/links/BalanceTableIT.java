@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the kernel does with bucket tables. The test plays the core, and n1 is the owner. */
 @Tag("connections")
 @Tag("light")
+@Tag("long")
 class BalanceTableIT extends KernelCase {
   private static final List<String> TEXTS = IPS.stream().map(ServiceIp::text).sorted().toList();
   private static final int TTL_MAX = 16;

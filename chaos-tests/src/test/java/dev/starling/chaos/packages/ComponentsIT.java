@@ -25,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 final class ComponentsIT {
   private static final String SETTINGS =
       """

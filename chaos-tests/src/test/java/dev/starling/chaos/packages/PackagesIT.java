@@ -23,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** What the Kubernetes pages tell a user to apply and to type, on a real API server. */
 @Tag("packages")
 @Tag("light")
+@Tag("long")
 final class PackagesIT extends PackageCase {
   private static final String PATCHES = "patches:\n";
   private static final Pattern PATCH =

@@ -23,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("packages")
 @Tag("security")
 @Tag("light")
+@Tag("long")
 final class PermissionsIT extends PackageCase {
   private static final String USER = "system:serviceaccount:" + NAMESPACE + ":starling-speaker";
 
