@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class OptionalFeaturesTest {
   /** The one list of each layer, which may name any feature. */
-  private static final Set<String> LISTS =
+  static final Set<String> LISTS =
       Set.of(
           "dev.starling.settings.config.SettingsFeatures",
           "dev.starling.core.pipeline.Parts",

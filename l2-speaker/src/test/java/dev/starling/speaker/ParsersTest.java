@@ -97,6 +97,7 @@ class ParsersTest {
           Map.entry("dev.starling.settings.config.Encodings", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.ConfigFile", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.core.step.time.Durations", "LiteralsFuzzTest"),
+          Map.entry("dev.starling.settings.config.KnownKeys", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.PortsReader", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.RedactedSettings", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.serviceroute.RoutesReader", "ConfigFileFuzzTest"),

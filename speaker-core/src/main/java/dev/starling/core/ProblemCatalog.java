@@ -7,6 +7,7 @@ import dev.starling.core.ownership.spread.SpreadProblem;
 import dev.starling.core.step.problems.AssignmentProblem;
 import dev.starling.core.step.problems.BgpProblem;
 import dev.starling.core.step.problems.ConnectionProblem;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.core.step.problems.egress.EgressProblem;
@@ -58,6 +59,16 @@ public final class ProblemCatalog {
           case "connections", "balance" -> ProblemCode.UNKNOWN_CONNECTIONS;
           default -> ProblemCode.UNKNOWN;
         };
+  }
+
+  /** Returns the entry for a problem, which a speaker of another release may have reported. */
+  public static ProblemKind kindOf(Problem problem) {
+    return parse(problem.cause());
+  }
+
+  /** Whether the problem alone makes the cluster's verdict critical. */
+  public static boolean isCritical(Problem problem) {
+    return kindOf(problem).severity() == ProblemKind.Severity.CRITICAL;
   }
 
   /** Returns all causes that make a problem a mere consequence on the same node. */

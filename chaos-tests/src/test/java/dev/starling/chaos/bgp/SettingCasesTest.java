@@ -2,7 +2,7 @@ package dev.starling.chaos.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsFeatures;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class SettingCasesTest {
     Set<String> used = new HashSet<>(CHOOSERS);
     collect("", file, used);
     assertThat(
-            Settings.ALL.stream()
+            SettingsFeatures.TABLE.stream()
                 .map(each -> each.key())
                 .filter(key -> key.startsWith("bgp.") || key.startsWith("services[].bgp."))
                 .map(key -> key.replaceFirst("autodiscovery\\[]\\.\\w+\\.", "peers[].")))

@@ -8,7 +8,7 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Fault;
 import dev.starling.settings.config.Setting;
-import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ final class ChartFormsIT {
       throws IOException {
     List<String> valid = new ArrayList<>();
     List<String> invalid = new ArrayList<>();
-    for (Setting setting : Settings.ALL) {
+    for (Setting setting : SettingsFeatures.TABLE) {
       if (setting.key().matches("(peers|services).*")) {
         continue;
       }

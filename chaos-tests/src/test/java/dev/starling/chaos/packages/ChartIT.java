@@ -8,7 +8,7 @@ import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Setting;
-import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -374,7 +374,7 @@ final class ChartIT {
 
     assertThat(omitted).contains("kubernetes.pools", "bgp.peers", "drain");
     for (String key : omitted) {
-      assertThat(Settings.ALL)
+      assertThat(SettingsFeatures.TABLE)
           .filteredOn(setting -> setting.key().matches(Pattern.quote(key) + "([.\\[].*)?"))
           .as(key)
           .isNotEmpty()
@@ -385,7 +385,7 @@ final class ChartIT {
   @Test
   void theSchemaHasEveryFieldOfAPoolAndThePageEveryValue() throws IOException {
     JsonNode schema = PackageFiles.documents(Helm.CHART.resolve("values.schema.json")).getFirst();
-    for (Setting setting : Settings.ALL) {
+    for (Setting setting : SettingsFeatures.TABLE) {
       if (setting.key().startsWith("kubernetes.pools[].")) {
         assertThat(schema.path("definitions").findValue(setting.name()))
             .as(setting.key())

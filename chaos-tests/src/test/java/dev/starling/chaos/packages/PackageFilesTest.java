@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Setting;
-import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -265,7 +265,10 @@ final class PackageFilesTest {
 
   private static String defaultOf(String key) {
     Setting setting =
-        Settings.ALL.stream().filter(each -> each.key().equals(key)).findFirst().orElseThrow();
+        SettingsFeatures.TABLE.stream()
+            .filter(each -> each.key().equals(key))
+            .findFirst()
+            .orElseThrow();
     return Objects.requireNonNull(setting.defaultText());
   }
 }

@@ -8,7 +8,7 @@ import dev.starling.cli.Failure;
 import dev.starling.cli.child.Child;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.footprint.Footprint;
-import dev.starling.settings.config.Variables;
+import dev.starling.settings.config.SettingsFeatures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ final class HostParts {
   private static String variables() {
     return new TreeMap<>(System.getenv())
         .entrySet().stream()
-            .filter(it -> Variables.DEFAULTS.contains(it.getKey()))
+            .filter(it -> SettingsFeatures.VARIABLES.contains(it.getKey()))
             .map(it -> it.getKey() + "=" + it.getValue())
             .collect(joining("\n"));
   }

@@ -1,6 +1,6 @@
 package dev.starling.cli.doctor;
 
-import dev.starling.cli.doctor.rules.CapabilityCheck;
+import dev.starling.cli.doctor.rules.Capability;
 import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.HostFacts;
 import dev.starling.cli.doctor.rules.Right;
@@ -12,6 +12,7 @@ import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What an optional feature adds to {@code starling doctor}. Each default adds nothing. */
@@ -38,9 +39,7 @@ public interface DoctorFeature {
    * @param services those that this node may own
    */
   default void addCapabilities(
-      SpeakerSettings config,
-      List<ServiceSettings> services,
-      Map<CapabilityCheck.Capability, String> needed) {}
+      SpeakerSettings config, List<ServiceSettings> services, Map<Capability, String> needed) {}
 
   /**
    * Whether the feature makes the owner of this service a router, whose replies may take any link.
@@ -49,8 +48,16 @@ public interface DoctorFeature {
     return false;
   }
 
-  /** Examines this host's network for the service IPs in {@code targets}. */
-  default List<Finding> examineNetwork(SpeakerSettings config, HostFacts host, List<Target> targets)
+  /**
+   * Examines this host's network for the service IPs in {@code targets}.
+   *
+   * @param makesRouter whether {@link #makesRouter} of any feature holds for a service
+   */
+  default List<Finding> examineNetwork(
+      SpeakerSettings config,
+      HostFacts host,
+      List<Target> targets,
+      Predicate<ServiceSettings> makesRouter)
       throws IOException {
     return List.of();
   }

@@ -4,6 +4,7 @@ import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.drain.DrainResult.Outcome;
 import dev.starling.cli.status.Table;
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
 import dev.starling.core.step.problems.ConnectionProblem;
 import dev.starling.core.step.problems.ProblemCode;
@@ -76,14 +77,14 @@ final class ConnectionWait {
     var refusals =
         before.nodes().stream()
             .flatMap(it -> it.reported().obstacles())
-            .filter(it -> it.code() == ConnectionProblem.CONNECTIONS_RULES_REFUSED);
+            .filter(it -> it.is(ConnectionProblem.CONNECTIONS_RULES_REFUSED));
     return Stream.concat(node.entry().reported().obstacles(), refusals)
         .filter(
             it ->
                 it.concernsConnections()
-                    && !MoveRisks.isOfTheCheck(it.code())
-                    && it.code() != ConnectionProblem.CONNECTIONS_OFF
-                    && it.code() != ConnectionProblem.CONNECTIONS_LIST_FULL)
+                    && !MoveRisks.isOfTheCheck(ProblemCatalog.kindOf(it))
+                    && !it.is(ConnectionProblem.CONNECTIONS_OFF)
+                    && !it.is(ConnectionProblem.CONNECTIONS_LIST_FULL))
         .map(it -> it.message() + ". Remedy: " + it.remedy())
         .findFirst();
   }

@@ -229,8 +229,8 @@ public final class DrainProcedure {
     return new Observation(
         cluster,
         NodeState.in(cluster, client, node),
-        Set.copyOf(Announcers.on(client, node).keySet()),
-        Announcers.all(client, node),
+        Set.copyOf(AnnouncersReader.on(client, node).keySet()),
+        AnnouncersReader.all(client, node),
         new Promotions(cluster));
   }
 

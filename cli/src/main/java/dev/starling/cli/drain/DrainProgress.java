@@ -3,6 +3,7 @@ package dev.starling.cli.drain;
 import dev.starling.cli.drain.DrainResult.Lost;
 import dev.starling.cli.drain.DrainResult.Move;
 import dev.starling.cli.drain.DrainResult.Outcome;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.core.cluster.DrainState;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.Plural;
@@ -87,7 +88,7 @@ final class DrainProgress {
       return new DrainResult(Outcome.PROMOTION_FAILED, summary, List.of(), List.of(), 0, failures);
     }
     List<FeatureDrain.Progress> features =
-        FeatureDrain.all().stream().map(it -> it.ofDrain(changeTo(now))).toList();
+        CommandFeatures.drains().stream().map(it -> it.ofDrain(changeTo(now))).toList();
     String obstacle = drainObstacle(now, lost.size(), features);
     if (!obstacle.isEmpty()) {
       return pending(obstacle, moves, lost);
@@ -215,7 +216,7 @@ final class DrainProgress {
     }
     List<Move> moves = moves(now.held, before.held, now);
     List<FeatureDrain.Progress> features =
-        FeatureDrain.all().stream().map(it -> it.ofUndrain(changeTo(now))).toList();
+        CommandFeatures.drains().stream().map(it -> it.ofUndrain(changeTo(now))).toList();
     String obstacle = undrainObstacle(now, features);
     if (!obstacle.isEmpty()) {
       return pending(obstacle, moves, List.of());
@@ -229,7 +230,7 @@ final class DrainProgress {
               + " on other nodes until its time has passed, or for good if it is never.");
     }
     if (before.node.isDraining()) {
-      FeatureDrain.all().forEach(it -> notes.addAll(it.returnOfIps(now.cluster, name)));
+      CommandFeatures.drains().forEach(it -> notes.addAll(it.returnOfIps(now.cluster, name)));
     }
     if (now.node.routes() == 0 && now.node.sessionsUp() + now.node.sessionsDown() > 0) {
       notes.add(name + " announces no BGP route yet. 'starling why IP' gives the reason.");

@@ -1,7 +1,5 @@
 package dev.starling.cli.drain;
 
-import dev.starling.cli.feature.CommandFeature;
-import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.IpPage;
 import java.util.List;
@@ -24,11 +22,6 @@ public interface FeatureDrain {
    */
   record Progress(@Nullable String obstacle, List<String> summary, List<String> notes) {
     static final Progress NONE = new Progress(/* obstacle= */ null, List.of(), List.of());
-  }
-
-  /** Returns the part of each feature. */
-  static List<FeatureDrain> all() {
-    return CommandFeatures.ALL.stream().map(CommandFeature::drain).toList();
   }
 
   /** Whether the node serves clients of IPs that it need not own or route. */

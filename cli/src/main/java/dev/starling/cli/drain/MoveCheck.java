@@ -56,7 +56,7 @@ final class MoveCheck {
   private String withoutPrimary() {
     NavigableSet<String> names = new TreeSet<>();
     cluster.primaries().stream().map(ServicePrimary::service).forEach(names::add);
-    Announcers.all(client, host).values().forEach(ip -> names.add(ip.service()));
+    AnnouncersReader.all(client, host).values().forEach(ip -> names.add(ip.service()));
     if (names.contains(service)) {
       return service
           + " has no primary, which needs onClaim. To move its IPs, run 'starling drain' on its"

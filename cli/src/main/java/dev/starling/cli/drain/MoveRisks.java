@@ -1,5 +1,6 @@
 package dev.starling.cli.drain;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
 import dev.starling.core.step.problems.ConnectionProblem;
@@ -128,8 +129,9 @@ final class MoveRisks {
       if (own || successors.contains(each.name())) {
         each.reported()
             .obstacles()
-            .filter(it -> it.concernsConnections() && !HARMLESS.contains(it.code()))
-            .filter(it -> !OF_PATHS.contains(it.code()) || (!own && isOfThirdNode(it)))
+            .filter(it -> it.concernsConnections() && !HARMLESS.contains(ProblemCatalog.kindOf(it)))
+            .filter(
+                it -> !OF_PATHS.contains(ProblemCatalog.kindOf(it)) || (!own && isOfThirdNode(it)))
             .forEach(it -> risks.add(sentence(each.name(), it)));
       }
     }

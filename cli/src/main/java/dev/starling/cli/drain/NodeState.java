@@ -2,6 +2,7 @@ package dev.starling.cli.drain;
 
 import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.status.cluster.ClusterStatus;
@@ -52,14 +53,12 @@ record NodeState(ClusterStatus.Node entry) {
    * Returns what the node says of its failed {@code onRelease}; empty if no demotion has failed.
    */
   List<String> failedDemotions() {
-    if (report().obstacles().noneMatch(it -> it.code() == ProblemCode.DEMOTION_FAILED)) {
+    if (report().obstacles().noneMatch(it -> it.is(ProblemCode.DEMOTION_FAILED))) {
       return List.of();
     }
     return report()
         .obstacles()
-        .filter(
-            it ->
-                it.code() == ProblemCode.DEMOTION_FAILED || it.code() == ProblemCode.COMMAND_FAILED)
+        .filter(it -> it.is(ProblemCode.DEMOTION_FAILED) || it.is(ProblemCode.COMMAND_FAILED))
         .map(Problem::message)
         .toList();
   }
@@ -71,7 +70,7 @@ record NodeState(ClusterStatus.Node entry) {
 
   /** Whether the node serves clients of IPs that it need not own or route. */
   boolean servesForOthers() {
-    return FeatureDrain.all().stream().anyMatch(it -> it.servesForOthers(entry));
+    return CommandFeatures.drains().stream().anyMatch(it -> it.servesForOthers(entry));
   }
 
   /** Whether clients reach the node, so that a drain has something to move. */

@@ -109,7 +109,7 @@ public final class PromoteCommand implements Command {
   private static List<Announcers> awaitOwners(SpeakerClient client, String node) {
     for (int left = POLLS; ; left--) {
       LockSupport.parkNanos(POLL_NANOS);
-      List<Announcers> ips = List.copyOf(Announcers.all(client, node).values());
+      List<Announcers> ips = List.copyOf(AnnouncersReader.all(client, node).values());
       if (left == 1 || ips.stream().noneMatch(Announcers::problem)) {
         return ips;
       }

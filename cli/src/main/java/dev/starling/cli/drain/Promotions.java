@@ -1,5 +1,6 @@
 package dev.starling.cli.drain;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.status.cluster.ClusterStatus;
@@ -55,7 +56,7 @@ record Promotions(ClusterStatus cluster) {
     for (ClusterStatus.Node node : cluster.nodes()) {
       node.reported()
           .obstacles()
-          .filter(it -> List.of(codes).contains(it.code()) && concerns(it, service))
+          .filter(it -> List.of(codes).contains(ProblemCatalog.kindOf(it)) && concerns(it, service))
           .forEach(it -> found.add(new Trouble(node.name(), it)));
     }
     return found;

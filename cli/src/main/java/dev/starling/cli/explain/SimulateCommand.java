@@ -5,6 +5,7 @@ import dev.starling.cli.Console;
 import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.cli.status.FeatureOutput;
 import dev.starling.cli.status.Table;
 import dev.starling.status.cluster.Forecast;
@@ -22,9 +23,6 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling simulate}. */
 public final class SimulateCommand implements Command {
-  /** The rows of each table without {@code --all}. */
-  public static final int ROWS_DEFAULT = 30;
-
   private static final int ROWS_ALL = Simulation.LIMIT_MAX;
 
   private final SpeakerOption speaker;
@@ -67,7 +65,7 @@ public final class SimulateCommand implements Command {
                 "List up to "
                     + ROWS_ALL
                     + " IPs of each kind, as --json does, instead of "
-                    + ROWS_DEFAULT
+                    + FeatureOutput.FORECAST_ROWS
                     + ".")
             .build());
     speaker.describe(spec);
@@ -85,7 +83,9 @@ public final class SimulateCommand implements Command {
                 + "&drain="
                 + arguments.matchedOptionValue("--drain", false)
                 + "&limit="
-                + (json || arguments.matchedOptionValue("--all", false) ? ROWS_ALL : ROWS_DEFAULT));
+                + (json || arguments.matchedOptionValue("--all", false)
+                    ? ROWS_ALL
+                    : FeatureOutput.FORECAST_ROWS));
     Forecast result = client.read(body, Forecast.class);
     if (result.down().isEmpty()) {
       throw new Failure(client.address() + " answers, but is not a speaker");
@@ -125,7 +125,7 @@ public final class SimulateCommand implements Command {
         result.moves(),
         result.moveCount(),
         Forecast.Change::to);
-    FeatureOutput.all().forEach(it -> it.printForecast(result, out));
+    CommandFeatures.outputs().forEach(it -> it.printForecast(result, out));
     List<Forecast.Owner> changed =
         result.owners().stream().filter(node -> node.before() != node.after()).toList();
     if (!changed.isEmpty()) {
@@ -153,7 +153,7 @@ public final class SimulateCommand implements Command {
     }
     text += ", " + result.unchangedCount() + " would stay";
     text +=
-        FeatureOutput.all().stream()
+        CommandFeatures.outputs().stream()
             .map(it -> it.headline(result))
             .filter(Objects::nonNull)
             .map(it -> "; " + it)

@@ -1,5 +1,6 @@
 package dev.starling.cli.status;
 
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.status.node.NodeStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,7 +67,7 @@ final class Changes {
       String why = it.announced() ? "no session" : "withheld, " + it.reason();
       facts.put("route " + it.ip() + " " + it.service(), it.delivered() ? "announced" : why);
     }
-    FeatureOutput.all().forEach(it -> facts.putAll(it.watched(status)));
+    CommandFeatures.outputs().forEach(it -> facts.putAll(it.watched(status)));
     for (var it : status.connections().drains()) {
       facts.put("connections " + it.ip() + " " + it.node(), "draining");
     }

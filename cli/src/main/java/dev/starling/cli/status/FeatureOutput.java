@@ -1,7 +1,5 @@
 package dev.starling.cli.status;
 
-import dev.starling.cli.feature.CommandFeature;
-import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.status.cluster.Forecast;
 import dev.starling.status.node.NodeStatus;
 import java.io.PrintWriter;
@@ -14,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public interface FeatureOutput {
   /** The output of a feature that adds nothing. */
   FeatureOutput NONE = new FeatureOutput() {};
+
+  /** The rows of each table of {@code simulate} without {@code --all}. */
+  int FORECAST_ROWS = 30;
 
   /** A word in a table, with its meaning for the legend. */
   record Term(String word, String meaning) {}
@@ -35,11 +36,6 @@ public interface FeatureOutput {
   interface Rows {
     /** {@code records} are those that the list {@code name} has given, in its order. */
     <T> void keep(String name, List<T> records, Predicate<T> wanted);
-  }
-
-  /** Returns the output of each feature. */
-  static List<FeatureOutput> all() {
-    return CommandFeatures.ALL.stream().map(CommandFeature::output).toList();
   }
 
   /** Prints the feature's tables, below those of the IPs and the primaries. */

@@ -29,7 +29,8 @@ public record StatusFilter(String service, String node, boolean problems) {
   }
 
   /** Returns the status without the other rows. */
-  RecordWithJson<NodeStatus> apply(RecordWithJson<NodeStatus> status) {
+  RecordWithJson<NodeStatus> apply(
+      RecordWithJson<NodeStatus> status, List<FeatureOutput> features) {
     if (isEmpty()) {
       return status;
     }
@@ -48,7 +49,7 @@ public record StatusFilter(String service, String node, boolean problems) {
             StatusFilter.keep(kept, name, records, wanted);
           }
         };
-    FeatureOutput.all().forEach(it -> it.filter(all, this, rows));
+    features.forEach(it -> it.filter(all, this, rows));
     keep(
         kept,
         "checks",

@@ -1,5 +1,6 @@
 package dev.starling.cli.status;
 
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.Plural;
@@ -94,7 +95,7 @@ public final class StatusTable {
       section(PrimaryTable.of(primaries));
       addToLegend("PRIMARY", PrimaryTable.MEANING);
     }
-    FeatureOutput.all().forEach(it -> it.print(status, new FeatureSheet()));
+    CommandFeatures.outputs().forEach(it -> it.print(status, new FeatureSheet()));
     drains(status.connections().drains());
     section(PathTable.of(status.connections().paths(), all));
     if (status.bgp() != null) {
@@ -444,7 +445,7 @@ public final class StatusTable {
 
   private static Map<String, FeatureOutput.Term> served(NodeStatus status) {
     Map<String, FeatureOutput.Term> served = new HashMap<>();
-    FeatureOutput.all().forEach(it -> served.putAll(it.served(status)));
+    CommandFeatures.outputs().forEach(it -> served.putAll(it.served(status)));
     return served;
   }
 
@@ -489,7 +490,7 @@ public final class StatusTable {
   }
 
   private String answering(NodeStatus.Ip ip) {
-    for (FeatureOutput feature : FeatureOutput.all()) {
+    for (FeatureOutput feature : CommandFeatures.outputs()) {
       FeatureOutput.Term term = feature.announcedAs(ip);
       if (term != null) {
         return addToLegend(term.word(), term.meaning());

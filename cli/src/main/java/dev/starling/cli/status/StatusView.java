@@ -3,6 +3,8 @@ package dev.starling.cli.status;
 import dev.starling.cli.client.RecordWithJson;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
+import dev.starling.cli.feature.CommandFeatures;
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.Plural;
@@ -44,7 +46,7 @@ public record StatusView(
     RecordWithJson<Verdict> verdict =
         RecordWithJson.of(cluster == null ? null : cluster.verdict(), Verdict.class);
     return new StatusView(
-        filter.apply(status),
+        filter.apply(status, CommandFeatures.outputs()),
         verdict.value().level().isEmpty() ? ofOneSpeaker(status.value()) : verdict,
         cluster == null ? List.of() : cluster.primaries().stream().filter(filter::keeps).toList());
   }
@@ -55,7 +57,7 @@ public record StatusView(
     if (silent > 0) {
       return verdictOf("critical", Plural.of(silent, "IP") + " not announced" + scope);
     }
-    if (status.problems().stream().anyMatch(Problem::isCritical)) {
+    if (status.problems().stream().anyMatch(ProblemCatalog::isCritical)) {
       return verdictOf("critical", Plural.of(status.problems().size(), "problem") + scope);
     }
     String state = status.state().name();
@@ -135,7 +137,7 @@ public record StatusView(
     String peer = problem.peer();
     boolean sameCause =
         finding.cause().equals(problem.cause())
-            || (problem.code() == ProblemCode.PEER_SILENT && ABSENT.contains(finding.code()));
+            || (problem.is(ProblemCode.PEER_SILENT) && ABSENT.contains(finding.code()));
     return sameCause
         && (finding.nodes().contains(peer)
             || List.of(finding.message().split("[,.]?( |$)", -1)).contains(peer))

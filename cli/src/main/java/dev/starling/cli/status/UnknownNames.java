@@ -1,5 +1,6 @@
 package dev.starling.cli.status;
 
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.membership.ShellWords;
 import dev.starling.settings.config.Nearest;
 import dev.starling.status.cluster.ClusterStatus;
@@ -48,7 +49,7 @@ public final class UnknownNames {
     status.ips().forEach(it -> rows.add(it.service()));
     status.applications().checks().forEach(it -> rows.add(it.service()));
     status.applications().commands().forEach(it -> rows.add(it.service()));
-    FeatureOutput.all().forEach(it -> rows.addAll(it.services(status)));
+    CommandFeatures.outputs().forEach(it -> rows.addAll(it.services(status)));
     status.routes().forEach(it -> rows.add(it.service()));
     if (name.isEmpty() || rows.stream().anyMatch(filter::isOfService)) {
       return "";

@@ -269,7 +269,7 @@ class PrimaryCommandsTest {
 
   private Poller.Progress rolesAfterPromote() {
     var now = new Promotions(client().get("/api/cluster", ClusterStatus.class));
-    return PromoteCommand.roles(now, List.copyOf(Announcers.all(client(), "n2").values()));
+    return PromoteCommand.roles(now, List.copyOf(AnnouncersReader.all(client(), "n2").values()));
   }
 
   @Test

@@ -12,7 +12,7 @@ import dev.starling.cli.Console;
 import dev.starling.cli.Starling;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Setting;
-import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Surroundings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -152,7 +152,7 @@ class SettingsSchemaTest {
     JsonNode spellings = tree(SPELLINGS);
     List<String> refused = new ArrayList<>();
     Set<String> tried = new HashSet<>();
-    for (Setting setting : Settings.ALL) {
+    for (Setting setting : SettingsFeatures.TABLE) {
       JsonNode file = bestFor(setting, trees).deepCopy();
       ObjectNode section = sectionOf(setting, file);
       // Rows of one name and kind share their reader.

@@ -3,6 +3,7 @@ package dev.starling.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Failure;
+import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -86,7 +87,8 @@ class WatchTest {
   }
 
   private static List<String> ips(StatusFilter filter) throws IOException {
-    NodeStatus status = filter.apply(sample(ON_N2 + "," + SILENT).status()).value();
+    NodeStatus status =
+        filter.apply(sample(ON_N2 + "," + SILENT).status(), CommandFeatures.outputs()).value();
     return status.ips().stream().map(ip -> ip.ip()).toList();
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Setting;
-import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Surroundings;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ class SettingsSurfaceTest {
   @Test
   void settingsKeepTheirNamesFormsAndDefaults() {
     List<String> lines = new ArrayList<>();
-    for (Setting setting : Settings.ALL) {
+    for (Setting setting : SettingsFeatures.TABLE) {
       lines.add(setting.key() + " is " + setting.kind());
       setting.words().forEach(word -> lines.add(setting.key() + " accepts " + word));
       if (setting.defaultText() != null) {
@@ -39,7 +39,7 @@ class SettingsSurfaceTest {
   void limitsOnlyWiden() {
     Baseline.writeCurrent(
         "settings-limits.txt",
-        Settings.ALL.stream()
+        SettingsFeatures.TABLE.stream()
             .filter(each -> each.max() > 0)
             .map(each -> each.key() + " " + each.min() + " " + each.max())
             .toList());
@@ -127,7 +127,7 @@ class SettingsSurfaceTest {
 
   private static boolean isAllowed(String keyMinMax) {
     String[] words = keyMinMax.split(" ", -1);
-    return Settings.ALL.stream()
+    return SettingsFeatures.TABLE.stream()
         .anyMatch(
             setting ->
                 setting.key().equals(words[0])

@@ -93,7 +93,9 @@ public final class ConfigFile {
         content.length > Settings.MAX_FILE_BYTES
             ? null
             : YamlTree.parse(Encodings.decode(content), /* damaged= */ false, ignored);
-    return root == null ? List.of() : PeersReader.namesIn(new Section(root, "", "", ignored));
+    return root == null
+        ? List.of()
+        : PeersReader.namesIn(new Section(root, "", "", SettingsFeatures.KEYS, ignored));
   }
 
   private static boolean isValid(byte[] content) {

@@ -34,7 +34,6 @@ final class ConfigReader {
   private static final int MAX_LISTED = 8;
   private static final int HOST_NAME_BYTES = 254;
   private static final Pattern HOST_NAME = Pattern.compile("[\\w-]+(\\.[\\w-]+)*\\.?");
-  static final Set<String> OFF = Set.of("0", "off", "false", "no");
 
   /** No speaker returns sooner, so a shorter grace would only delay the failover. */
   private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
@@ -55,7 +54,7 @@ final class ConfigReader {
 
   /** The settings, or the faults. */
   ConfigFile.Reading read(YamlNode root) {
-    Section file = new Section(root, "", "", faults);
+    Section file = new Section(root, "", "", SettingsFeatures.KEYS, faults);
     if (!file.readable()) {
       return ConfigFile.bad(faults.inOrder());
     }
@@ -164,21 +163,17 @@ final class ConfigReader {
 
   private static Duration stallGrace(Section detecting) {
     Setting setting = Settings.DETECTION_STALL_GRACE;
-    return isOff(detecting.get(setting).raw()) ? Duration.ZERO : detecting.duration(setting);
+    return Value.isOff(detecting.get(setting).raw()) ? Duration.ZERO : detecting.duration(setting);
   }
 
   private Duration restartGrace(Section file) {
     Value value = file.get(Settings.RESTART_GRACE, variables, Variables.RESTART_GRACE);
-    Duration grace = isOff(value.raw()) ? null : value.duration("30s");
+    Duration grace = Value.isOff(value.raw()) ? null : value.duration("30s");
     if (grace != null && grace.isPositive() && grace.compareTo(SHORTEST_GRACE) < 0) {
       value.refuse(
           "is shorter than any restart", "give at least 1s, such as 30s, or 0s to turn it off");
     }
     return Objects.requireNonNullElse(grace, Duration.ZERO);
-  }
-
-  static boolean isOff(String word) {
-    return OFF.contains(word.strip().toLowerCase(Locale.ROOT));
   }
 
   private String node(Section file) {

@@ -60,7 +60,7 @@ public final class ConnectionsReader {
       @Nullable DrainObstacle obstacle,
       Variables variables) {
     if (parent.raw(KEY) instanceof YamlNode.Scalar word && !word.isNothing()) {
-      if (!ConfigReader.isOff(word.text())) {
+      if (!Value.isOff(word.text())) {
         String remedy = "give a section, such as {drain: 5m, reset: true}, or off";
         parent.fault(KEY, "is " + word.what(), remedy);
       }
@@ -80,7 +80,7 @@ public final class ConnectionsReader {
   }
 
   static @Nullable Duration drain(Value value, @Nullable DrainObstacle obstacle) {
-    Duration drain = ConfigReader.isOff(value.raw()) ? Duration.ZERO : value.duration("5m");
+    Duration drain = Value.isOff(value.raw()) ? Duration.ZERO : value.duration("5m");
     if (drain == null || drain.isZero()) {
       return drain;
     }

@@ -76,6 +76,7 @@ final class KubernetesReader {
         section.flag(Settings.AVOID_DEAD_PODS),
         readFlag(ping) || bestEffort.ping(),
         bestEffort,
+        SettingsFeatures.ALL.stream().anyMatch(feature -> feature.impliesDrain(features)),
         features);
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param loadBalancerClasses sorted and at least one; an empty text for Services without a class
  * @param excludeInterfaces regular expressions, all of which compile
  * @param autoRotate null for never
+ * @param featureImpliesDrain whether an optional feature gives Services a connection drain
  * @param features what the optional features have read in this section
  */
 public record KubernetesSection(
@@ -38,11 +39,8 @@ public record KubernetesSection(
     boolean avoidDeadPods,
     boolean ping,
     BestEffort bestEffort,
+    boolean featureImpliesDrain,
     FeatureValues features) {
-
-  boolean featureImpliesDrain() {
-    return SettingsFeatures.ALL.stream().anyMatch(feature -> feature.impliesDrain(this));
-  }
 
   /** The features that are on only by the installation's default, so their obstacles are notes. */
   public record BestEffort(boolean connections, boolean ping) {}

@@ -13,14 +13,7 @@ public final class PlanAdditions {
   private final Map<String, ActiveActive> activeActive = new HashMap<>();
   private FeatureValues values = FeatureValues.NONE;
 
-  private PlanAdditions() {}
-
-  /** Asks each feature for its part. */
-  public static PlanAdditions of(SpeakerSettings config) {
-    var additions = new PlanAdditions();
-    SettingsFeatures.ALL.forEach(feature -> feature.addToPlan(config, additions));
-    return additions;
-  }
+  PlanAdditions() {}
 
   /** Adds a record that only the feature's own code in the core or the daemon reads. */
   public void add(Record value) {

@@ -1,5 +1,7 @@
 package dev.starling.settings.config;
 
+import static dev.starling.settings.config.SettingsFeatures.KEYS;
+
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.Setting.Kind;
 import dev.starling.settings.config.yaml.Faults;
@@ -84,7 +86,7 @@ public final class RedactedSettings {
 
   /** {@code key} is that of the table, and empty for the whole file. */
   private Object value(YamlNode node, String key) {
-    Setting setting = Section.setting(key);
+    Setting setting = KEYS.setting(key);
     if (setting != null && setting.kind() == Kind.ARGUMENTS) {
       return arguments(node);
     }
@@ -96,21 +98,21 @@ public final class RedactedSettings {
   }
 
   private Object section(Entries entries, String key, @Nullable Setting setting) {
-    boolean ofList = !Section.known(key + "[].").isEmpty();
+    boolean ofList = !KEYS.namesIn(key + "[].").isEmpty();
     String prefix = key.isEmpty() ? "" : key + (ofList ? "[]." : ".");
     Map<String, Object> section = new LinkedHashMap<>();
     for (Entry entry : entries.entries()) {
       String name = entry.key().text();
       String where = " at line " + entry.key().line();
-      if (Section.setting(prefix + name) != null || !Section.known(prefix + name + ".").isEmpty()) {
+      if (KEYS.setting(prefix + name) != null || !KEYS.namesIn(prefix + name + ".").isEmpty()) {
         Object value = value(entry.value(), prefix + name);
         section.put(section.containsKey(name) ? name + where : name, value);
-      } else if (setting != null && Section.known(prefix).isEmpty() && faults.isEmpty()) {
+      } else if (setting != null && KEYS.namesIn(prefix).isEmpty() && faults.isEmpty()) {
         // Labels and weights have keys of the user's choice.
         section.put(name, value(entry.value(), key));
       } else {
         // A slip of a known key is worth showing. Another key may be a part of a password.
-        boolean slip = Nearest.to(name, Section.known(prefix)) != null || name.equals("password");
+        boolean slip = Nearest.to(name, KEYS.namesIn(prefix)) != null || name.equals("password");
         section.put(slip ? name : HIDDEN + where, hide(entry.value()));
       }
     }
@@ -134,7 +136,7 @@ public final class RedactedSettings {
       return "null";
     }
     if (setting == null) {
-      return ConfigReader.isOff(value) || isHarmless(value) ? value : hide(scalar);
+      return Value.isOff(value) || isHarmless(value) ? value : hide(scalar);
     }
     if (SECRET_FILES.contains(setting.name())) {
       secretFiles.add(value);

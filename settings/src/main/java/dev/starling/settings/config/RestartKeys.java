@@ -32,7 +32,7 @@ public final class RestartKeys {
     if (frrInUse != null && next.bgp().enabled()) {
       found.keys.addAll(frrInUse.restartNeeded(next.frr()));
     }
-    SettingsFeatures.ALL.forEach(feature -> feature.compareForRestart(found));
+    SettingsFeatures.ALL.forEach(feature -> feature.compareForRestart(found::compare));
     found.compareWatches();
     if (was.detection().observers() == next.detection().observers()) {
       found.compare(Settings.DETECTION_OBSERVERS.key(), it -> it.detection().fewerObservers());
@@ -100,7 +100,7 @@ public final class RestartKeys {
   }
 
   /** Adds {@code key} if its value differs between the old and the new settings. */
-  public void compare(String key, Function<SpeakerSettings, Object> value) {
+  private void compare(String key, Function<SpeakerSettings, Object> value) {
     if (!value.apply(was).equals(value.apply(next))) {
       keys.add(key);
     }

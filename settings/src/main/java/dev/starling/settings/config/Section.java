@@ -1,7 +1,6 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.step.time.Durations;
-import dev.starling.settings.config.bgp.ForeignKeys;
 import dev.starling.settings.config.yaml.Faults;
 import dev.starling.settings.config.yaml.Mistakes;
 import dev.starling.settings.config.yaml.Mistakes.Cause;
@@ -12,8 +11,6 @@ import dev.starling.settings.config.yaml.YamlNode.Scalar;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
 public final class Section {
-  private static final Map<String, List<String>> NAMES = namesByPrefix();
-
   private final YamlNode node;
   private final String prefix;
   private final String path;
+  private final KnownKeys keys;
   private final Faults faults;
   private final Map<String, YamlNode> values = new TreeMap<>();
   private final Map<String, Section> subsections = new TreeMap<>();
@@ -40,20 +36,21 @@ public final class Section {
    * @param prefix what the table's keys of this section start with, such as {@code peers[].}
    * @param path where it stands, such as {@code peers[2]}; both are empty for the whole file
    */
-  Section(YamlNode node, String prefix, String path, Faults faults) {
+  Section(YamlNode node, String prefix, String path, KnownKeys keys, Faults faults) {
     this.node = node;
     this.prefix = prefix;
     this.path = path;
+    this.keys = keys;
     this.faults = faults;
     if (!(node instanceof Entries entries)) {
-      String keys = String.join(", ", known(prefix));
+      String names = String.join(", ", keys.namesIn(prefix));
       if (!explainIfKnown(node)) {
-        faults.add(node, path, "is " + node.what(), "give a section with the keys " + keys);
+        faults.add(node, path, "is " + node.what(), "give a section with the keys " + names);
       }
       return;
     }
-    List<String> known = known(prefix);
-    for (Entry entry : nested(entries, prefix)) {
+    List<String> known = keys.namesIn(prefix);
+    for (Entry entry : nested(entries)) {
       String key = entry.key().text();
       if (!known.contains(key)) {
         unknown(entry.key(), known);
@@ -70,14 +67,14 @@ public final class Section {
    * subsection, and without the top-level keys that only hold anchors: {@code x-name}, as in Docker
    * Compose.
    */
-  private static List<Entry> nested(Entries file, String prefix) {
+  private List<Entry> nested(Entries file) {
     List<Entry> entries = new ArrayList<>();
     Map<String, List<Entry>> dotted = new TreeMap<>();
     for (Entry entry : file.entries()) {
       Scalar key = entry.key();
       int dot = key.text().indexOf('.');
       String head = key.text().substring(0, Math.max(0, dot));
-      if (dot > 0 && isSection(prefix + head)) {
+      if (dot > 0 && keys.isSection(prefix + head)) {
         Scalar rest =
             new Scalar(key.line(), key.column(), key.text().substring(dot + 1), /* plain= */ true);
         dotted.computeIfAbsent(head, _ -> new ArrayList<>()).add(new Entry(rest, entry.value()));
@@ -87,11 +84,6 @@ public final class Section {
     }
     dotted.forEach((head, members) -> addTo(head, members, entries));
     return entries;
-  }
-
-  private static boolean isSection(String key) {
-    return !key.endsWith("[]")
-        && Settings.ALL.stream().anyMatch(setting -> setting.key().startsWith(key + "."));
   }
 
   private static void addTo(String head, List<Entry> members, List<Entry> file) {
@@ -149,7 +141,8 @@ public final class Section {
       fault(setting, "is missing", remedy);
     }
     YamlNode given = value == null || isUnset(value, setting) ? null : value;
-    var place = new Value.Place(given == null ? node : given, pathOf(setting.name()), "", faults);
+    var place =
+        new Value.Place(given == null ? node : given, pathOf(setting.name()), "", keys, faults);
     return new Value(given, setting, place);
   }
 
@@ -166,7 +159,7 @@ public final class Section {
       return given;
     }
     String origin = "comes from the variable " + variable + ", where ";
-    var place = new Value.Place(node, given.path(), origin, faults);
+    var place = new Value.Place(node, given.path(), origin, keys, faults);
     return new Value(new Scalar(1, 1, text, /* plain= */ false), setting, place);
   }
 
@@ -236,7 +229,7 @@ public final class Section {
   /** The section under a key; one without keys if the file has none. */
   public Section subsection(String key) {
     return subsections.computeIfAbsent(
-        key, _ -> new Section(orEmpty(raw(key)), prefix + key + ".", pathOf(key), faults));
+        key, _ -> new Section(orEmpty(raw(key)), prefix + key + ".", pathOf(key), keys, faults));
   }
 
   /**
@@ -287,7 +280,7 @@ public final class Section {
   }
 
   private void unknown(Scalar key, List<String> known) {
-    Advice advice = ForeignKeys.advice(prefix, key.text());
+    Advice advice = keys.adviceOnForeign(prefix, key.text());
     if (advice != null) {
       faults.add(key, path, advice.problem(), advice.remedy());
       return;
@@ -300,70 +293,15 @@ public final class Section {
     if (meant != null) {
       misspelt.add(meant);
     } else if (path.isEmpty() && key.text().contains(".")) {
-      meant =
-          Nearest.to(
-              key.text(),
-              Settings.ALL.stream().map(Setting::key).filter(k -> !k.contains("[]")).toList());
+      meant = Nearest.to(key.text(), keys.outsideLists());
     }
     String remedy =
-        meant != null ? "did you mean " + pathOf(meant) + "?" : elsewhere(key.text(), prefix);
+        meant != null ? "did you mean " + pathOf(meant) + "?" : keys.elsewhere(key.text(), prefix);
     faults.add(
         key,
         path,
         "unknown key " + shown,
         remedy == null ? "known here: " + String.join(", ", known) : remedy);
-  }
-
-  /** Where a key of another section belongs, the nearest section first; null if that is unclear. */
-  private static @Nullable String elsewhere(String name, String prefix) {
-    List<String> keys =
-        Settings.ALL.stream()
-            .filter(setting -> setting.name().equals(name))
-            .map(Setting::key)
-            .sorted(Comparator.comparingInt(each -> each.split("\\.", -1).length))
-            .toList();
-    for (String key : keys) {
-      String section = key.substring(0, key.length() - name.length());
-      if (!prefix.isEmpty() && section.startsWith(prefix)) {
-        return "did you mean " + key.substring(prefix.length()) + "? Then indent it further";
-      }
-      if (!section.isEmpty() && prefix.startsWith(section)) {
-        return "did you mean " + key + "? Then indent it less";
-      }
-    }
-    // Several sections have a port, and none of them is the likely one for a nested key.
-    if (keys.isEmpty() || (keys.size() > 1 && !prefix.isEmpty())) {
-      return null;
-    }
-    return keys.getFirst().equals(name)
-        ? "it belongs at the top level of the file, without indentation"
-        : "did you mean " + keys.getFirst() + "?";
-  }
-
-  /** The row with this key; null if the key only holds others. */
-  static @Nullable Setting setting(String key) {
-    return Settings.ALL.stream().filter(it -> it.key().equals(key)).findFirst().orElse(null);
-  }
-
-  /** The names in a section, in the order of the table. */
-  static List<String> known(String prefix) {
-    return NAMES.getOrDefault(prefix, List.of());
-  }
-
-  private static Map<String, List<String>> namesByPrefix() {
-    Map<String, List<String>> all = new HashMap<>();
-    for (Setting setting : Settings.ALL) {
-      String prefix = "";
-      for (String name : setting.key().split("\\.", -1)) {
-        List<String> names = all.computeIfAbsent(prefix, _ -> new ArrayList<>());
-        if (!name.endsWith("[]") && !names.contains(name)) {
-          names.add(name);
-        }
-        prefix += name + ".";
-      }
-    }
-    all.replaceAll((_, names) -> List.copyOf(names));
-    return all;
   }
 
   private static String firstSentence(String doc) {

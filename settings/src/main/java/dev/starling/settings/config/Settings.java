@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * The table of settings: defaults, limits, the check for unknown keys and the table of {@code
- * docs/reference/settings.md} all come from here. The optional features add their rows through
- * {@link SettingsFeature#editTable}.
+ * docs/reference/settings.md} all come from here. The optional features add their rows to it, which
+ * gives {@code SettingsFeatures.TABLE}.
  */
 public final class Settings {
   /** The largest file that is read. */
@@ -315,8 +315,8 @@ public final class Settings {
               "The service IPs [answer ping](kubernetes.md#ping). Needs CAP_NET_ADMIN."
                   + " The chart and the manifests turn it on.");
 
-  /** Every setting, in the order of the page's table. */
-  public static final List<Setting> ALL = SettingsFeatures.tableEdits().applyTo(ROWS.all());
+  /** The rows that belong to no optional feature, in the order of the page's table. */
+  static final List<Setting> SHARED = ROWS.all();
 
   /**
    * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,

@@ -1,19 +1,26 @@
 package dev.starling.settings.config;
 
+import dev.starling.core.step.FeatureValues;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way by which an optional feature adds to the settings. {@link SettingsFeatures} lists the
+ * The one way by which an optional feature adds to the settings. {@code SettingsFeatures} lists the
  * implementations, and the shared readers call each of them without knowing which it is.
  *
  * <p>A feature keeps what it has read in a record of its own, which the shared records carry in
- * their {@code features}. An implementation has no state, and its static fields must not use {@link
- * Settings}, whose table is built from them.
+ * their {@code features}. An implementation has no state.
  */
 public interface SettingsFeature {
+  /** Compares the running speaker's settings with those of a changed file. */
+  interface Comparison {
+    /** Notes that {@code key} needs a restart if its value differs between the two. */
+    void compare(String key, Function<SpeakerSettings, Object> value);
+  }
+
   /** Adds the feature's rows to the table of settings. */
   void editTable(TableEdits table);
 
@@ -59,10 +66,14 @@ public interface SettingsFeature {
   }
 
   /** Compares those of its settings that a reload cannot apply. */
-  default void compareForRestart(RestartKeys keys) {}
+  default void compareForRestart(Comparison keys) {}
 
-  /** Whether it gives Services a connection drain although {@code connections} may have none. */
-  default boolean impliesDrain(KubernetesSection kubernetes) {
+  /**
+   * Whether it gives Services a connection drain although {@code connections} may have none.
+   *
+   * @param kubernetes what {@link #readKubernetes} has returned for each feature
+   */
+  default boolean impliesDrain(FeatureValues kubernetes) {
     return false;
   }
 

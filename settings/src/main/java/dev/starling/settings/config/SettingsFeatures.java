@@ -9,7 +9,9 @@ import dev.starling.settings.config.provider.ProviderSettingsFeature;
 import dev.starling.settings.config.serviceroute.ServiceRouteSettingsFeature;
 import dev.starling.settings.config.spread.SpreadSettingsFeature;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,19 @@ public final class SettingsFeatures {
           new MarkSettingsFeature(),
           new EgressSettingsFeature());
 
+  /** Every setting, in the order of the manual's table. */
+  public static final List<Setting> TABLE = tableEdits().applyTo(Settings.SHARED);
+
+  /** The environment variables that give defaults. A support bundle may show them. */
+  public static final Set<String> VARIABLES =
+      Stream.concat(
+              Variables.SHARED.stream(),
+              tableEdits().addedRows().flatMap(row -> Stream.ofNullable(row.variable())))
+          .collect(Collectors.toUnmodifiableSet());
+
+  static final KnownKeys KEYS =
+      new KnownKeys(TABLE, ALL.stream().map(SettingsFeature::foreignKeys).toList());
+
   private SettingsFeatures() {}
 
   /** Lets each feature read its part of a section, and returns what they have found. */
@@ -36,6 +51,13 @@ public final class SettingsFeatures {
       values = value == null ? values : values.with(value);
     }
     return values;
+  }
+
+  /** Asks each feature for its part of the plan of a plain host. */
+  public static PlanAdditions planAdditions(SpeakerSettings config) {
+    var additions = new PlanAdditions();
+    ALL.forEach(feature -> feature.addToPlan(config, additions));
+    return additions;
   }
 
   /** Returns the values that the features add to {@code announce}. */

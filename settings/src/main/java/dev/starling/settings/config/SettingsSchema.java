@@ -1,5 +1,6 @@
 package dev.starling.settings.config;
 
+import static dev.starling.settings.config.SettingsFeatures.KEYS;
 import static dev.starling.settings.config.ValueSchemas.alsoOfType;
 import static dev.starling.settings.config.ValueSchemas.schema;
 
@@ -35,8 +36,8 @@ public final class SettingsSchema {
   private Map<String, Object> section(String prefix) {
     Map<String, Object> properties = new LinkedHashMap<>();
     List<String> required = new ArrayList<>();
-    for (String name : Section.known(prefix)) {
-      Setting setting = Section.setting(prefix + name);
+    for (String name : KEYS.namesIn(prefix)) {
+      Setting setting = KEYS.setting(prefix + name);
       properties.put(name, setting == null ? subsection(prefix, name) : value(setting));
       if (setting != null && setting.required()) {
         required.add(name);
@@ -61,7 +62,7 @@ public final class SettingsSchema {
   /** Keys such as {@code http.port} are patterns, so that editors do not propose them. */
   private static Map<String, Object> dottedKeys(String prefix, String path) {
     Map<String, Object> patterns = new LinkedHashMap<>();
-    for (String name : Section.known(prefix + path)) {
+    for (String name : KEYS.namesIn(prefix + path)) {
       if (!path.isEmpty()) {
         String target = pointer(prefix + path) + "/properties/" + name;
         patterns.put("^" + (path + name).replace(".", "\\.") + "$", schema("$ref", target));
@@ -93,7 +94,7 @@ public final class SettingsSchema {
       value.putAll(schema("if", schema("type", "object")));
       value.put("then", define(options, section(options)));
       alsoOfType("object", value);
-    } else if (!Section.known(element).isEmpty()) {
+    } else if (!KEYS.namesIn(element).isEmpty()) {
       Map<String, Object> item = schema("if", schema("type", "object"), "then", element(element));
       item.put("else", value.getOrDefault("items", true));
       value.put("items", item);

@@ -31,6 +31,9 @@ public final class Value {
   static final Set<String> TRUE = Set.of("true", "yes", "on", "y", "1");
   static final Set<String> FALSE = Set.of("false", "no", "off", "n", "0");
 
+  /** The words that turn a duration or a section off. */
+  static final Set<String> OFF = Set.of("0", "off", "false", "no");
+
   /** Helm writes whole numbers as 4.0 at times. No leading zero: YAML 1.1 reads that as octal. */
   private static final Pattern INTEGER =
       Pattern.compile("([-+]?(?:0|[1-9][0-9_]*))(?:\\.0*)?|0x(\\p{XDigit}+)|0o([0-7]+)");
@@ -47,7 +50,7 @@ public final class Value {
    *
    * @param origin goes before each problem; empty for a value of the file
    */
-  record Place(YamlNode node, String path, String origin, Faults faults) {}
+  record Place(YamlNode node, String path, String origin, KnownKeys keys, Faults faults) {}
 
   Value(@Nullable YamlNode node, Setting setting, Place place) {
     this.node = node;
@@ -58,17 +61,21 @@ public final class Value {
   /** Returns a value that does not come from the file. */
   static Value of(String text, Setting setting, Faults faults) {
     var node = new Scalar(1, 1, text, /* plain= */ false);
-    return new Value(node, setting, new Place(node, "", "", faults));
+    return new Value(node, setting, new Place(node, "", "", KnownKeys.NONE, faults));
+  }
+
+  static boolean isOff(String word) {
+    return OFF.contains(word.strip().toLowerCase(Locale.ROOT));
   }
 
   /** Returns a part of this value. {@code suffix} extends the path. */
   public Value part(YamlNode part, String suffix) {
-    return new Value(part, setting, new Place(part, path() + suffix, "", place.faults));
+    return new Value(part, setting, new Place(part, path() + suffix, "", place.keys, place.faults));
   }
 
   /** Returns this value for a look ahead, which notes no fault. */
   public Value quietly() {
-    return new Value(node, setting, new Place(place.node, path(), "", new Faults()));
+    return new Value(node, setting, new Place(place.node, path(), "", place.keys, new Faults()));
   }
 
   public @Nullable YamlNode node() {
@@ -147,7 +154,7 @@ public final class Value {
 
   /** Reads the keys of an element of a list. */
   public Section section() {
-    return new Section(place.node, setting.key() + "[].", path(), place.faults);
+    return new Section(place.node, setting.key() + "[].", path(), place.keys, place.faults);
   }
 
   /** As {@link Section#confidential}, for an element of a list. */

@@ -52,7 +52,7 @@ final class ValueSchemas {
 
   /** Returns the schema of {@code off} and its synonyms. */
   static Map<String, Object> off() {
-    var words = schema("type", List.of("string"), "pattern", whole(anyCase(ConfigReader.OFF)));
+    var words = schema("type", List.of("string"), "pattern", whole(anyCase(Value.OFF)));
     return orOneOf(List.of(0, false), "Give a section, or off.", words);
   }
 
@@ -81,7 +81,7 @@ final class ValueSchemas {
       return choices(setting).stream().skip(1).toList();
     }
     return switch (setting.name()) {
-      case "drain", "stallGrace", "restartGrace" -> ConfigReader.OFF;
+      case "drain", "stallGrace", "restartGrace" -> Value.OFF;
       case "failback" -> List.of("never");
       case "autoRotate" -> List.of("");
 

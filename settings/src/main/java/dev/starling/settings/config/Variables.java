@@ -3,8 +3,6 @@ package dev.starling.settings.config;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Environment variables that are each the default of one setting. With them a kustomize component
@@ -26,7 +24,8 @@ public record Variables(Map<String, String> environment) {
   /** Lists the features that are on where they work, on Kubernetes: connections and ping. */
   public static final String BEST_EFFORT = "STARLING_BEST_EFFORT";
 
-  private static final Set<String> SHARED =
+  /** The variables that belong to no optional feature. */
+  static final Set<String> SHARED =
       Set.of(
           ASSIGN,
           GENERATE_KEY,
@@ -39,15 +38,6 @@ public record Variables(Map<String, String> environment) {
           PING,
           HTTP_METRICS_ONLY,
           BEST_EFFORT);
-
-  /** The variables above and those of the optional features, which a support bundle may show. */
-  public static final Set<String> DEFAULTS =
-      Stream.concat(
-              SHARED.stream(),
-              SettingsFeatures.tableEdits()
-                  .addedRows()
-                  .flatMap(row -> Stream.ofNullable(row.variable())))
-          .collect(Collectors.toUnmodifiableSet());
 
   public static final Variables NONE = new Variables(Map.of());
 

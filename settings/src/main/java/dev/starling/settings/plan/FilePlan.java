@@ -23,6 +23,7 @@ import dev.starling.settings.config.ConnectionSettings;
 import dev.starling.settings.config.ExternalDelivery;
 import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.bgp.Announce;
 import dev.starling.settings.config.health.Check;
@@ -71,7 +72,7 @@ public final class FilePlan {
       }
       cardPrefixes.putAll(service.cardPrefixes());
     }
-    PlanAdditions features = PlanAdditions.of(config);
+    PlanAdditions features = SettingsFeatures.planAdditions(config);
     var policy =
         new LinkPolicy(
             config.node(),

@@ -43,7 +43,7 @@ class ChartTableTest {
 
   private static Map<String, String> rows() {
     Map<String, String> rows = new TreeMap<>();
-    for (Setting setting : Settings.ALL) {
+    for (Setting setting : SettingsFeatures.TABLE) {
       String key = setting.key();
       if (key.matches(UNCHECKED + "\\[.*")) {
         continue;
@@ -87,7 +87,7 @@ class ChartTableTest {
   }
 
   private static Stream<String> requiredIn(String prefix) {
-    return Settings.ALL.stream()
+    return SettingsFeatures.TABLE.stream()
         .filter(it -> it.required() && it.key().equals(prefix + it.name()))
         .map(Setting::name);
   }

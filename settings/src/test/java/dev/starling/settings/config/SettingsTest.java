@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SettingsTest {
   @Test
   void thePageHasTheTables() throws IOException {
-    var tables = Settings.ALL.stream().collect(groupingBy(it -> tableOf(it.key())));
+    var tables = SettingsFeatures.TABLE.stream().collect(groupingBy(it -> tableOf(it.key())));
     for (var table : tables.entrySet()) {
       PageTable.check("settings", table.getKey(), rows(table.getValue()));
     }
@@ -58,7 +58,7 @@ class SettingsTest {
 
   @Test
   void anErrorSuggestsOnlyADurationThatItsSettingAccepts() {
-    assertThat(Settings.ALL)
+    assertThat(SettingsFeatures.TABLE)
         .filteredOn(it -> it.kind() == Setting.Kind.DURATION)
         .anyMatch(it -> it.name().equals("takeoverDelay") && it.exampleDuration().equals("30s"))
         .allSatisfy(
@@ -96,9 +96,9 @@ class SettingsTest {
 
   @Test
   void keysAreUniqueAndWithinLimits() {
-    assertThat(new TreeSet<>(Settings.ALL.stream().map(Setting::key).toList()))
-        .hasSameSizeAs(Settings.ALL);
-    assertThat(Settings.ALL)
+    assertThat(new TreeSet<>(SettingsFeatures.TABLE.stream().map(Setting::key).toList()))
+        .hasSameSizeAs(SettingsFeatures.TABLE);
+    assertThat(SettingsFeatures.TABLE)
         .allSatisfy(
             setting -> {
               assertThat(setting.min()).isLessThanOrEqualTo(setting.max());
@@ -110,7 +110,7 @@ class SettingsTest {
   @Test
   void everySharedSettingIsInTheFullFile() {
     List<Setting> ofFeatures = SettingsFeatures.tableEdits().addedRows().toList();
-    for (Setting setting : Settings.ALL) {
+    for (Setting setting : SettingsFeatures.TABLE) {
       String name = setting.name();
       // oneNodeCluster rules peers out, and each feature's own test checks its rows.
       if (!name.equals("oneNodeCluster") && !ofFeatures.contains(setting)) {
@@ -170,7 +170,7 @@ class SettingsTest {
                 .replace("n3, n3", "n3"));
     assertThat(RestartKeys.between(before, after, null))
         .isEqualTo(key.isEmpty() ? List.of() : List.of(key));
-    assertThat(Settings.ALL.stream().filter(setting -> setting.key().equals(key)))
+    assertThat(SettingsFeatures.TABLE.stream().filter(setting -> setting.key().equals(key)))
         .allSatisfy(setting -> assertThat(setting.live()).isFalse());
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.problems.ProblemKind.Blame;
@@ -18,12 +19,12 @@ final class Disputes {
   record Complaint(String reporter, Problem problem) {
     /** A blocked datagram is most likely dropped by its receiver's firewall. */
     String suspect() {
-      return problem.code() == ProblemCode.UDP_BLOCKED_INBOUND ? reporter : problem.peer();
+      return problem.is(ProblemCode.UDP_BLOCKED_INBOUND) ? reporter : problem.peer();
     }
 
     /** Returns the nodes that can be at fault. */
     List<String> parties() {
-      return problem.code().blame() == Blame.PEER
+      return ProblemCatalog.kindOf(problem).blame() == Blame.PEER
           ? List.of(problem.peer())
           : List.of(reporter, problem.peer());
     }
@@ -53,7 +54,7 @@ final class Disputes {
   static List<Fault> settle(List<Complaint> complaints) {
     Map<String, List<Complaint>> byCause = new LinkedHashMap<>();
     for (Complaint each : complaints) {
-      boolean outbound = each.problem().code() == ProblemCode.UDP_BLOCKED_OUTBOUND;
+      boolean outbound = each.problem().is(ProblemCode.UDP_BLOCKED_OUTBOUND);
       String cause = outbound ? ProblemCode.UDP_BLOCKED_INBOUND.word() : each.problem().cause();
       byCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(each);
     }
@@ -85,7 +86,7 @@ final class Disputes {
     Score rival = scores.get(other);
     boolean tie =
         worst.getValue().opponents.size() == 1
-            && open.getFirst().problem().code().blame() != Blame.PEER
+            && ProblemCatalog.kindOf(open.getFirst().problem()).blame() != Blame.PEER
             && rival != null
             && WORSE.compare(rival, worst.getValue()) == 0;
     return tie ? List.of(node, other) : List.of(node);

@@ -1,5 +1,6 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerStatus.IpStatus;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
@@ -271,7 +272,9 @@ public final class NodeReporter {
     }
     // The verdict's level depends on the critical ones, so the limit must not cut them off.
     return first(
-        problems.stream().sorted(Comparator.comparing(each -> !each.isCritical())).toList(),
+        problems.stream()
+            .sorted(Comparator.comparing(each -> !ProblemCatalog.isCritical(each)))
+            .toList(),
         each -> !leading.contains(each),
         each ->
             new Problem(each.cause(), cut(each.peer()), cut(each.message()), cut(each.remedy())));

@@ -1,5 +1,6 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.problems.ProblemKind.Blame;
@@ -54,15 +55,15 @@ final class ReportedProblems {
         peer.equals(complaint.reporter())
             && features.stream().noneMatch(it -> it.isReportedByAll(problem));
     // A blocked promotion may name the absent primary, and must not vanish behind that absence.
-    if (!names.contains(peer) || aboutItself || problem.isCritical()) {
+    if (!names.contains(peer) || aboutItself || ProblemCatalog.isCritical(problem)) {
       own.add(complaint);
-      cutOff |= bySelf && problem.code().blame() == Blame.CUTS_OFF;
+      cutOff |= bySelf && ProblemCatalog.kindOf(problem).blame() == Blame.CUTS_OFF;
     } else if (!absent.contains(peer)) {
       aboutPeers.add(complaint);
-    } else if (problem.code().blame() == Blame.KEEPS_OUT) {
+    } else if (ProblemCatalog.kindOf(problem).blame() == Blame.KEEPS_OUT) {
       aboutPeers.add(complaint);
       keptOut.add(peer);
-    } else if (bySelf && problem.code() == ProblemCode.PEER_SILENT) {
+    } else if (bySelf && problem.is(ProblemCode.PEER_SILENT)) {
       silences.put(peer, problem);
     }
     // Any other complaint about an absent node only repeats that it is absent.
@@ -70,7 +71,7 @@ final class ReportedProblems {
 
   /** Whether any node reports a critical problem. */
   boolean isAnyCritical() {
-    return own.stream().anyMatch(each -> each.problem().isCritical());
+    return own.stream().anyMatch(each -> ProblemCatalog.isCritical(each.problem()));
   }
 
   /** Whether another finding says why the node is not in the cluster. */
@@ -89,12 +90,13 @@ final class ReportedProblems {
     for (Complaint each : own) {
       Problem problem = each.problem();
       String message = problem.message();
-      if (problem.code() == ProblemCode.UNEXPECTED_SENDER) {
+      if (problem.is(ProblemCode.UNEXPECTED_SENDER)) {
         Complaint first = strangers.computeIfAbsent(problem.peer(), _ -> each);
         problem = first.problem();
         message = quoted(first);
       }
-      boolean blameless = problem.code().blame() == Blame.NO_NODE || isSilentForAll(problem);
+      boolean blameless =
+          ProblemCatalog.kindOf(problem).blame() == Blame.NO_NODE || isSilentForAll(problem);
       List<String> nodes = blameless ? List.of() : List.of(each.reporter());
       findings.add(problem.cause(), nodes, message, problem.remedy());
     }
@@ -102,7 +104,7 @@ final class ReportedProblems {
 
   /** A witness that answers no node is at fault itself. */
   private boolean isSilentForAll(Problem problem) {
-    return problem.code() == ProblemCode.WITNESS_SILENT
+    return problem.is(ProblemCode.WITNESS_SILENT)
         && reporters > 1
         && own.stream().filter(each -> each.problem().equals(problem)).count() == reporters;
   }

@@ -22,7 +22,7 @@ public final class GatewayStatusFeature implements StatusFeature {
       return null;
     }
     return question
-        .problem(it -> it.code() == GatewayProblem.GATEWAY_UNREACHABLE)
+        .problem(it -> it.is(GatewayProblem.GATEWAY_UNREACHABLE))
         .map(it -> new Facts(IpQuestion.cut(it.message())))
         .orElse(null);
   }

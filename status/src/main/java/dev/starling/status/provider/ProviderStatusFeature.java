@@ -76,7 +76,7 @@ public final class ProviderStatusFeature implements StatusFeature {
   }
 
   private static Route troubled(Problem problem) {
-    boolean served = problem.code() == ProviderProblem.PROVIDER_PENDING;
+    boolean served = problem.is(ProviderProblem.PROVIDER_PENDING);
     return new Route(served, IpQuestion.cut(problem.message()), problem.remedy());
   }
 

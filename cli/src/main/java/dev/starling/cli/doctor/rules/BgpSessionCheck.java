@@ -1,6 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.cli.check.HostWarning;
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -67,6 +68,9 @@ public final class BgpSessionCheck {
   /** The speaker's own problem appears some seconds after a session fails. */
   private static boolean isExplained(String address, SpeakerView view) {
     return view.report().problems().stream()
-        .anyMatch(it -> it.peer().equals(address) && it.code().topic() == ProblemKind.Topic.BGP);
+        .anyMatch(
+            it ->
+                it.peer().equals(address)
+                    && ProblemCatalog.kindOf(it).topic() == ProblemKind.Topic.BGP);
   }
 }

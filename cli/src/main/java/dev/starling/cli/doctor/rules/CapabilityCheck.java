@@ -40,26 +40,11 @@ public final class CapabilityCheck {
       boolean unit,
       boolean container) {}
 
-  /** The capabilities that a speaker may need. */
-  public enum Capability {
-    NET_BIND_SERVICE(10),
-    NET_ADMIN(12),
-    NET_RAW(13),
-    SYS_ADMIN(21),
-    SYS_NICE(23);
-
-    private final int bit;
-
-    Capability(int bit) {
-      this.bit = bit;
-    }
-  }
-
   /** Returns one finding for all capabilities that are missing. */
   public static List<Finding> judge(SpeakerSettings config, Privileges process) {
     Map<Capability, String> needed = needed(config, process);
     Map<Capability, String> missing = new TreeMap<>(needed);
-    missing.keySet().removeIf(each -> (process.effective() >> each.bit & 1) == 1);
+    missing.keySet().removeIf(each -> each.isIn(process.effective()));
     String who = process.speaker() ? "The speaker" : "This process";
     if (missing.isEmpty()) {
       return List.of(

@@ -1,6 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.cli.feature.CommandFeatures;
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.step.problems.ConnectionProblem;
 import dev.starling.core.step.problems.Problem;
@@ -53,13 +54,18 @@ public final class ConnectionCheck {
    */
   public static List<Finding> ofSpeaker(SpeakerView view) {
     List<Problem> own =
-        view.report().problems().stream().filter(it -> isOwnTopic(it.code())).toList();
+        view.report().problems().stream()
+            .filter(it -> isOwnTopic(ProblemCatalog.kindOf(it)))
+            .toList();
     DrainCheck check = view.drainCheck();
     List<Problem> news = new ArrayList<>(check == null ? List.of() : check.problems());
     news.removeAll(own);
     List<Problem> notes =
         view.report().notes().stream()
-            .filter(it -> isOwnTopic(it.code()) && it.code() != ConnectionProblem.CONNECTIONS_OFF)
+            .filter(
+                it ->
+                    isOwnTopic(ProblemCatalog.kindOf(it))
+                        && !it.is(ConnectionProblem.CONNECTIONS_OFF))
             .toList();
     news.removeAll(notes);
     news.addAll(notes);

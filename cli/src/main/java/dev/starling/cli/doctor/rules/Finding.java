@@ -1,5 +1,6 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemKind;
 import java.util.Locale;
@@ -26,11 +27,11 @@ public record Finding(Topic check, Level level, String message, String remedy, S
 
   /** Returns a problem under the check and at the level that the catalogue gives it. */
   static Finding of(Problem problem) {
-    return of(problem, problem.code().severity() == ProblemKind.Severity.WARNING);
+    return of(problem, ProblemCatalog.kindOf(problem).severity() == ProblemKind.Severity.WARNING);
   }
 
   static Finding of(Problem problem, boolean warning) {
-    Topic topic = Topic.valueOf(problem.code().topic().name());
+    Topic topic = Topic.valueOf(ProblemCatalog.kindOf(problem).topic().name());
     return warning
         ? topic.warning(problem.message(), problem.remedy())
         : topic.failure(problem.message(), problem.remedy());

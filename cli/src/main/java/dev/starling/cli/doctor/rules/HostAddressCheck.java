@@ -2,6 +2,7 @@ package dev.starling.cli.doctor.rules;
 
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.cli.check.HostWarning;
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
@@ -86,7 +87,7 @@ public final class HostAddressCheck {
 
   /** No command removes an address, because clients may depend on it, as on keepalived's master. */
   private static String fix(HostFacts host, Problem problem, Collection<ServiceIp> ips) {
-    return switch (problem.code()) {
+    return switch (ProblemCatalog.kindOf(problem)) {
       case ProblemCode.ADDRESS_ANSWERED, ProblemCode.ADDRESS_UNSAFE ->
           KernelArpCheck.silencing(host);
       case ProblemCode.ADDRESS_MISSING -> ips.size() > COMMANDS_MAX ? "" : adding(host, ips);

@@ -1,5 +1,6 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.Fault;
@@ -32,7 +33,8 @@ public final class MemberCheck {
    */
   public static List<Finding> judge(SpeakerView view, boolean hostChecked, List<Fault> shown) {
     MemberCheck check = new MemberCheck(view);
-    Predicate<Problem> wanted = each -> !hostChecked || !each.code().isFoundOnHost();
+    Predicate<Problem> wanted =
+        each -> !hostChecked || !ProblemCatalog.kindOf(each).isFoundOnHost();
     view.report().problems().stream().filter(wanted).forEach(each -> check.problem(each, false));
     view.report().warnings().stream().filter(wanted).forEach(each -> check.problem(each, true));
     check.state();

@@ -22,6 +22,7 @@ import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -168,8 +169,12 @@ public final class Examination {
 
     found.addAll(ReversePathCheck.judge(probe.ingress(targets, routers, this::hasNamedRouter)));
     for (DoctorFeature feature : CommandFeatures.ALL) {
-      found.addAll(feature.examineNetwork(config, host, targets));
+      found.addAll(feature.examineNetwork(config, host, targets, Examination::makesRouter));
     }
+  }
+
+  private static boolean makesRouter(ServiceSettings service) {
+    return CommandFeatures.any(it -> it.makesRouter(service));
   }
 
   private boolean hasNamedRouter(ServiceIp ip) {

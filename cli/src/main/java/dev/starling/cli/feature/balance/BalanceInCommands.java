@@ -1,6 +1,6 @@
 package dev.starling.cli.feature.balance;
 
-import dev.starling.cli.doctor.rules.CapabilityCheck.Capability;
+import dev.starling.cli.doctor.rules.Capability;
 import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.SpeakerView;
 import dev.starling.cli.doctor.rules.Topic;

@@ -1,6 +1,5 @@
 package dev.starling.cli.feature.balance;
 
-import dev.starling.cli.explain.SimulateCommand;
 import dev.starling.cli.status.FeatureOutput;
 import dev.starling.cli.status.StatusFilter;
 import dev.starling.cli.status.Table;
@@ -103,8 +102,7 @@ final class BalanceOutput implements FeatureOutput {
     int listed = result.shares().size();
     int more = Objects.requireNonNullElse(result.shareCount(), 0) - listed;
     if (more > 0) {
-      out.println(
-          "and " + more + " more" + (listed <= SimulateCommand.ROWS_DEFAULT ? "; see --all" : ""));
+      out.println("and " + more + " more" + (listed <= FORECAST_ROWS ? "; see --all" : ""));
     }
   }
 }

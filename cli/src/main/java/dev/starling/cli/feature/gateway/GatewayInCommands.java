@@ -1,7 +1,7 @@
 package dev.starling.cli.feature.gateway;
 
 import dev.starling.arpndp.link.NetlinkRouting;
-import dev.starling.cli.doctor.rules.CapabilityCheck.Capability;
+import dev.starling.cli.doctor.rules.Capability;
 import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.HostFacts;
 import dev.starling.cli.doctor.rules.Target;
@@ -13,6 +13,7 @@ import dev.starling.settings.config.gateway.GatewaySettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Adds to the commands a service's {@code gateway}, through which its replies leave. */
 public final class GatewayInCommands implements CommandFeature {
@@ -31,8 +32,12 @@ public final class GatewayInCommands implements CommandFeature {
   }
 
   @Override
-  public List<Finding> examineNetwork(SpeakerSettings config, HostFacts host, List<Target> targets)
+  public List<Finding> examineNetwork(
+      SpeakerSettings config,
+      HostFacts host,
+      List<Target> targets,
+      Predicate<ServiceSettings> makesRouter)
       throws IOException {
-    return new ReplyRouteSurvey(config, host, new NetlinkRouting()).findings(targets);
+    return new ReplyRouteSurvey(config, host, new NetlinkRouting(), makesRouter).findings(targets);
   }
 }

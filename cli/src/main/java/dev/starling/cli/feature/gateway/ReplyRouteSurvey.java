@@ -7,9 +7,9 @@ import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.HostFacts;
 import dev.starling.cli.doctor.rules.Target;
 import dev.starling.cli.doctor.rules.Topic;
-import dev.starling.cli.feature.CommandFeatures;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.gateway.GatewaySettings;
 import dev.starling.settings.host.ReplyRoutes;
@@ -19,9 +19,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Finds the IPs whose replies to routed clients leave by another network than their own. */
-record ReplyRouteSurvey(SpeakerSettings config, HostFacts host, HostRouting routing) {
+record ReplyRouteSurvey(
+    SpeakerSettings config,
+    HostFacts host,
+    HostRouting routing,
+    Predicate<ServiceSettings> makesRouter) {
   /** Whether a service of the settings file names a gateway for the IP. */
   private boolean isInFile(ServiceIp ip) {
     return config.services().stream().anyMatch(it -> GatewaySettings.of(it).containsKey(ip));
@@ -60,10 +65,7 @@ record ReplyRouteSurvey(SpeakerSettings config, HostFacts host, HostRouting rout
   /** A service with a card for each IP, or with its own routes, makes this host the router. */
   private boolean isOfRouter(ServiceIp ip) {
     return config.services().stream()
-        .filter(
-            it ->
-                !it.ipInterfaces().isEmpty()
-                    || CommandFeatures.any(feature -> feature.makesRouter(it)))
+        .filter(it -> !it.ipInterfaces().isEmpty() || makesRouter.test(it))
         .anyMatch(it -> it.ips().contains(ip));
   }
 

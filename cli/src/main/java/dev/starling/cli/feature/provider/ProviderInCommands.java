@@ -1,6 +1,6 @@
 package dev.starling.cli.feature.provider;
 
-import dev.starling.cli.doctor.rules.CapabilityCheck.Capability;
+import dev.starling.cli.doctor.rules.Capability;
 import dev.starling.cli.feature.CommandFeature;
 import dev.starling.cli.status.FeatureOutput;
 import dev.starling.settings.config.ServiceSettings;

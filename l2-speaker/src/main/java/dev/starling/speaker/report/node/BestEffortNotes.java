@@ -1,5 +1,6 @@
 package dev.starling.speaker.report.node;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.ConnectionProblem;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
@@ -21,7 +22,7 @@ public final class BestEffortNotes {
       return false;
     }
     boolean connections = kubernetes.bestEffort().connections();
-    return switch (problem.code()) {
+    return switch (ProblemCatalog.kindOf(problem)) {
       case ConnectionProblem.CONNECTIONS_OFF -> true;
       // A full table drops the node's new connections, whatever the settings are.
       case ConnectionProblem.CONNECTIONS_TABLE_FULL -> false;

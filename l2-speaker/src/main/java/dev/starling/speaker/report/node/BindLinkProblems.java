@@ -31,8 +31,7 @@ public final class BindLinkProblems implements Supplier<List<Problem>> {
   @Override
   public List<Problem> get() {
     List<Problem> all = membership.get();
-    List<Problem> others =
-        all.stream().filter(each -> each.code() != ProblemCode.PEER_SILENT).toList();
+    List<Problem> others = all.stream().filter(each -> !each.is(ProblemCode.PEER_SILENT)).toList();
     if (others.size() == all.size()) {
       return all;
     }

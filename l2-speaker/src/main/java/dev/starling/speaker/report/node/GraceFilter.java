@@ -20,7 +20,7 @@ public final class GraceFilter implements Supplier<List<Problem>> {
   public List<Problem> get() {
     List<String> absent = graces.get().stream().map(Grace::node).toList();
     return problems.get().stream()
-        .filter(each -> !(each.code() == ProblemCode.PEER_SILENT && absent.contains(each.peer())))
+        .filter(each -> !(each.is(ProblemCode.PEER_SILENT) && absent.contains(each.peer())))
         .toList();
   }
 }

@@ -32,7 +32,7 @@ public final class OwnCardFilter implements Supplier<List<Problem>> {
     List<Problem> all = source.get();
     List<String> macs =
         all.stream()
-            .filter(each -> each.code() == ProblemCode.ADDRESS_CONFLICT)
+            .filter(each -> each.is(ProblemCode.ADDRESS_CONFLICT))
             .map(Problem::peer)
             .toList();
     if (!macs.equals(judged)) {
@@ -40,7 +40,7 @@ public final class OwnCardFilter implements Supplier<List<Problem>> {
       own = macs.isEmpty() ? Set.of() : ownMacs.get();
     }
     return all.stream()
-        .filter(it -> it.code() != ProblemCode.ADDRESS_CONFLICT || !own.contains(it.peer()))
+        .filter(it -> !it.is(ProblemCode.ADDRESS_CONFLICT) || !own.contains(it.peer()))
         .toList();
   }
 

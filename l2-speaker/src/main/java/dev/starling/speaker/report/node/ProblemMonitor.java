@@ -1,5 +1,6 @@
 package dev.starling.speaker.report.node;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemKind;
 import dev.starling.speaker.loop.SlowTimer;
@@ -155,7 +156,9 @@ public final class ProblemMonitor implements AutoCloseable {
     }
     notes = merged.stream().filter(isNote).toList();
     merged.removeAll(notes);
-    notes.stream().filter(note -> noted.add(note.code())).forEach(ProblemMonitor::logNote);
+    notes.stream()
+        .filter(note -> noted.add(ProblemCatalog.kindOf(note)))
+        .forEach(ProblemMonitor::logNote);
     current = List.copyOf(merged);
     polledNanos = nowNanos;
     log.update(merged, nowNanos);

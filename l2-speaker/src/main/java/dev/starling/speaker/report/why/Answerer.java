@@ -158,17 +158,14 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
             .toList(),
         status == null ? List.of() : damping(status.service(), whole),
-        question
-            .problem(it -> it.code() == ProblemCode.ADDRESS_CONFLICT)
-            .map(Problem::peer)
-            .orElse(null),
+        question.problem(it -> it.is(ProblemCode.ADDRESS_CONFLICT)).map(Problem::peer).orElse(null),
         whole && status != null ? weakEvidence() : null,
         FeatureFields.of(StatusFeatures.ALL, it -> it.facts(question)));
   }
 
   private IpFacts.@Nullable WeakEvidence weakEvidence() {
     return node.problems().stream()
-        .filter(it -> it.code() == ProblemCode.WITNESS_REPLACED)
+        .filter(it -> it.is(ProblemCode.WITNESS_REPLACED))
         .map(it -> new IpFacts.WeakEvidence(it.message(), it.remedy()))
         .findFirst()
         .orElse(null);

@@ -83,7 +83,7 @@ public final class ProblemLog {
         // reference](../reference/status.md) lists all problems by their code.
         logger
             // The event bgp-rejected is the warning for a rejected object.
-            .atLevel(problem.code() == BgpProblem.BGP_REJECTED ? Level.INFO : Level.WARN)
+            .atLevel(problem.is(BgpProblem.BGP_REJECTED) ? Level.INFO : Level.WARN)
             .addKeyValue("event", "problem")
             .addKeyValue("nanos", nowNanos)
             .addKeyValue("cause", problem.cause())

@@ -95,7 +95,7 @@ class ProblemCodeTest {
   @ParameterizedTest
   @EnumSource
   void eachProblemOfTheMembershipHasAnEntry(PeerProblem.Cause cause) {
-    assertThat(ProblemCode.of(cause.about("n2", "message", "remedy")).code().name())
+    assertThat(ProblemCatalog.kindOf(ProblemCode.of(cause.about("n2", "message", "remedy"))).name())
         .isEqualTo(cause.name());
   }
 }

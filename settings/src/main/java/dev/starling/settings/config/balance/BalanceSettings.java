@@ -1,6 +1,7 @@
 package dev.starling.settings.config.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.ServiceSettings;
@@ -25,7 +26,11 @@ public record BalanceSettings(Balance.Group group, boolean impliesAddress, boole
 
   /** Whether a Service with {@code externalTrafficPolicy: Local} is balanced by default. */
   public static boolean coversLocalServices(@Nullable KubernetesSection kubernetes) {
-    OfCluster setting = kubernetes == null ? null : kubernetes.features().get(OfCluster.class);
+    return kubernetes != null && coversLocalServices(kubernetes.features());
+  }
+
+  static boolean coversLocalServices(FeatureValues ofKubernetes) {
+    OfCluster setting = ofKubernetes.get(OfCluster.class);
     return setting != null && setting.localServices;
   }
 

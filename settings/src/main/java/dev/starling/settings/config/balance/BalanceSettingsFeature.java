@@ -1,8 +1,8 @@
 package dev.starling.settings.config.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.time.Durations;
-import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.ServiceFeatureReader;
@@ -80,7 +80,7 @@ public final class BalanceSettingsFeature implements SettingsFeature {
   }
 
   @Override
-  public boolean impliesDrain(KubernetesSection kubernetes) {
+  public boolean impliesDrain(FeatureValues kubernetes) {
     return BalanceSettings.coversLocalServices(kubernetes);
   }
 

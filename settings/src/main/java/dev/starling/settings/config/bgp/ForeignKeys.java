@@ -2,9 +2,8 @@ package dev.starling.settings.config.bgp;
 
 import dev.starling.settings.config.Advice;
 import dev.starling.settings.config.Nearest;
-import dev.starling.settings.config.SettingsFeature;
-import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.yaml.Faults;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -82,13 +81,15 @@ public final class ForeignKeys {
           "options",
           List.of("localPref = localpreference", "communities = community largecommunities"));
 
-  /** For each section: the key or the advice, by the foreign key. */
-  private static final Map<String, Map<String, String>> MEANT = meant();
-
   private ForeignKeys() {}
 
-  /** Returns the advice for an unknown key in the section {@code prefix}; null if there is none. */
-  public static @Nullable Advice advice(String prefix, String key) {
+  /**
+   * Returns the advice for an unknown key in the section {@code prefix}; null if there is none.
+   *
+   * @param ofFeatures each optional feature's lines, by section
+   */
+  public static @Nullable Advice advice(
+      String prefix, String key, List<Map<String, List<String>>> ofFeatures) {
     boolean options = OPTIONS.matcher(prefix).matches();
     boolean ofBgp = options || prefix.startsWith("bgp.");
     // The key is not shown: without a space after the colon, the password is a part of it.
@@ -103,28 +104,23 @@ public final class ForeignKeys {
     if (ofBgp && letters.equals("vrf")) {
       return new Advice("VRFs are not supported", "remove vrf, and peer in the default VRF");
     }
-    String meant = MEANT.getOrDefault(options ? "options" : prefix, Map.of()).get(letters);
+    String meant = meant(options ? "options" : prefix, ofFeatures).get(letters);
     if (meant == null) {
       return null;
     }
     return new Advice(problem, meant.contains(" ") ? meant : "did you mean " + meant + "?");
   }
 
-  private static Map<String, Map<String, String>> meant() {
-    Map<String, Map<String, String>> meant = new HashMap<>();
-    LINES.forEach((section, lines) -> add(section, lines, meant));
-    for (SettingsFeature feature : SettingsFeatures.ALL) {
-      feature.foreignKeys().forEach((section, lines) -> add(section, lines, meant));
-    }
-    return meant;
-  }
-
-  private static void add(
-      String section, List<String> lines, Map<String, Map<String, String>> meant) {
-    Map<String, String> table = meant.computeIfAbsent(section, _ -> new HashMap<>());
+  /** Returns the key that is meant, or the advice, by the foreign key. */
+  private static Map<String, String> meant(
+      String section, List<Map<String, List<String>>> ofFeatures) {
+    List<String> lines = new ArrayList<>(LINES.getOrDefault(section, List.of()));
+    ofFeatures.forEach(feature -> lines.addAll(feature.getOrDefault(section, List.of())));
+    Map<String, String> meant = new HashMap<>();
     for (String line : lines) {
       String[] sides = line.split(" = ", 2);
-      Stream.of(sides[1].split(" ", -1)).forEach(foreign -> table.put(foreign, sides[0]));
+      Stream.of(sides[1].split(" ", -1)).forEach(foreign -> meant.put(foreign, sides[0]));
     }
+    return meant;
   }
 }

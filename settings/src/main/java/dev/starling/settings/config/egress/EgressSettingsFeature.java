@@ -1,6 +1,5 @@
 package dev.starling.settings.config.egress;
 
-import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
@@ -34,7 +33,7 @@ public final class EgressSettingsFeature implements SettingsFeature {
   }
 
   @Override
-  public void compareForRestart(RestartKeys keys) {
+  public void compareForRestart(Comparison keys) {
     keys.compare(PORT.key(), it -> EgressSettings.of(it).port());
   }
 }

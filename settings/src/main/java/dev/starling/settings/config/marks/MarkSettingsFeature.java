@@ -1,6 +1,5 @@
 package dev.starling.settings.config.marks;
 
-import dev.starling.settings.config.RestartKeys;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
@@ -58,7 +57,7 @@ public final class MarkSettingsFeature implements SettingsFeature {
   }
 
   @Override
-  public void compareForRestart(RestartKeys keys) {
+  public void compareForRestart(Comparison keys) {
     keys.compare(DEAD_NODES.key(), it -> MarkSettings.of(it).mode());
     keys.compare(DEAD_NODES_ALL.key(), it -> MarkSettings.of(it).allServices());
     keys.compare(DEAD_NODES_BACKENDS.key(), it -> MarkSettings.of(it).backends());

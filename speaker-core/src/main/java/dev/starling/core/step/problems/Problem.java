@@ -1,6 +1,5 @@
 package dev.starling.core.step.problems;
 
-import dev.starling.core.ProblemCatalog;
 import java.util.List;
 
 /**
@@ -23,13 +22,9 @@ public record Problem(String cause, String peer, String message, String remedy, 
     this(cause, peer, message, remedy, List.of());
   }
 
-  public ProblemKind code() {
-    return ProblemCatalog.parse(cause);
-  }
-
-  /** Whether the problem alone makes the cluster's verdict critical. */
-  public boolean isCritical() {
-    return code().severity() == ProblemKind.Severity.CRITICAL;
+  /** Whether this is a problem of that kind. {@code ProblemCatalog} finds the kind of any. */
+  public boolean is(ProblemKind kind) {
+    return cause.equals(kind.word());
   }
 
   /** Whether the problem concerns drains or resets; also for an unknown code. */
