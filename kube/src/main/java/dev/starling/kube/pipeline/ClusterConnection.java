@@ -74,7 +74,7 @@ import org.slf4j.event.Level;
  * <p>SIGTERM may arrive during the start. One lock lets the parts begin all together or not at all,
  * so no watch outlives {@link #close}. {@code ClusterConnectionIT} shows that.
  */
-public final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
+public final class ClusterConnection implements ClusterRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
   private static final long RETRY_MILLIS = 2_000;
   private static final long KEY_CHECK_MILLIS = 5_000;

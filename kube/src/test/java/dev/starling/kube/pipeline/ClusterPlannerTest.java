@@ -77,8 +77,8 @@ class ClusterPlannerTest {
   private final List<ServiceWarning> ignored = new ArrayList<>();
   private final Set<ObjectName> secrets = new HashSet<>();
   private final List<String> conflicts = new ArrayList<>();
-  private final ClusterPlanner.Records records =
-      new ClusterPlanner.Records() {
+  private final ClusterRecords records =
+      new ClusterRecords() {
         @Override
         public void owners(Members members, ServiceOwners ownership) {
           written.add(ownership);

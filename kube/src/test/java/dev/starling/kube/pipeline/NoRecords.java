@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Discards what a planner would write to the API server. */
-public final class NoRecords implements ClusterPlanner.Records {
+public final class NoRecords implements ClusterRecords {
   @Override
   public void owners(Members members, ServiceOwners ownership) {}
 

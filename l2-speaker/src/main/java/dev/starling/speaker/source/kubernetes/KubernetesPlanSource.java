@@ -17,6 +17,7 @@ import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.pipeline.AssignFeed;
 import dev.starling.kube.pipeline.ClusterConnection;
 import dev.starling.kube.pipeline.ClusterPlanner;
+import dev.starling.kube.pipeline.ClusterRecords;
 import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.kube.pipeline.EvictionWatch;
 import dev.starling.kube.pipeline.NodeAddressWatch;
@@ -387,7 +388,7 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   /** Forwards records to the connection, once it exists. */
-  private final class Recorder implements ClusterPlanner.Records {
+  private final class Recorder implements ClusterRecords {
     @Override
     public void owners(Members members, ServiceOwners ownership) {
       ClusterConnection open = connection;
