@@ -219,13 +219,11 @@
         <artifactId>jna</artifactId>
         <version>5.19.1</version>
       </dependency>
-      <!-- For the webhook: the JDK's client tries only the first address of a name. -->
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>
         <artifactId>httpclient5</artifactId>
         <version>5.7</version>
       </dependency>
-      <!-- Only the message format. dnsjava would also replace the resolver of the JVM. -->
       <dependency>
         <groupId>org.minidns</groupId>
         <artifactId>minidns-core</artifactId>

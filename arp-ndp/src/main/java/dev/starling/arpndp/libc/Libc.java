@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The calls for sockets that Java lacks. After a failure, {@link Native#getLastError} has the error
- * number. JNA is loaded for pcap4j anyway; the JDK's own linker would cost some megabytes.
+ * number.
  */
 public final class Libc {
   static {

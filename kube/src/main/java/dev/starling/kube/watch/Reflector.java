@@ -31,8 +31,7 @@ import tools.jackson.core.ObjectReadContext;
 /**
  * Keeps a sink in sync with one kind of object, like client-go's reflector: it lists all objects,
  * and then watches for changes after the list's resource version. Without it, a speaker would learn
- * of no Service, Node or endpoint. fabric8's informers do the same, but they build whole objects
- * first, so 5,000 Nodes would not fit the heap.
+ * of no Service, Node or endpoint.
  *
  * <p>Every speaker runs the same reflectors against the same server, so a wrong reaction would
  * strike all nodes at once. Three rules prevent that:

@@ -121,7 +121,6 @@ record ProtocolStack(
     transport.setThreadFactory(new StrictThreads());
     transport.getThreadPool().setMinThreads(0).setMaxThreads(THREADS_MAX);
     transport.logDiscardMsgs(false);
-    transport.logDiscardMsgsVersion(false);
   }
 
   private GMS views() {

@@ -76,10 +76,20 @@ class SealedTransport extends UDP {
   @Override
   public void sendUnicast(PhysicalAddress destination, byte[] data, int offset, int length) {
     if (destination instanceof IpAddress ip) {
-      for (byte[] frame : gate.seal(ip, data, offset, length)) {
-        transmit(ip, frame);
-      }
+      WireVersion.stamp(data, offset);
+      sealAndSend(ip, data, offset, length);
     }
+  }
+
+  private void sealAndSend(IpAddress destination, byte[] data, int offset, int length) {
+    for (byte[] frame : gate.seal(destination, data, offset, length)) {
+      transmit(destination, frame);
+    }
+  }
+
+  @Override
+  protected boolean versionMatch(short version, Address sender) {
+    return WireVersion.isAccepted(version);
   }
 
   /**
@@ -173,8 +183,8 @@ class SealedTransport extends UDP {
         .map(Inquiry::encode)
         .ifPresent(
             reply -> {
-              sendUnicast(new IpAddress(peer, inquiry.port()), reply, 0, reply.length);
-              sendUnicast(source, reply, 0, reply.length);
+              sealAndSend(new IpAddress(peer, inquiry.port()), reply, 0, reply.length);
+              sealAndSend(source, reply, 0, reply.length);
             });
   }
 

@@ -64,6 +64,7 @@ final class SignalEnvelope {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    WireVersion.stamp(out.buffer(), 0);
     return Arrays.copyOf(out.buffer(), out.position());
   }
 

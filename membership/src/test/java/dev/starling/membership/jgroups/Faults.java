@@ -1,6 +1,5 @@
 package dev.starling.membership.jgroups;
 
-import dev.starling.membership.diagnose.Inquiry;
 import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import java.io.IOException;
 import java.util.Collection;
@@ -94,10 +93,6 @@ final class Faults {
 
     @Override
     public void sendUnicast(PhysicalAddress destination, byte[] data, int offset, int length) {
-      if (Inquiry.isMarked(data)) {
-        super.sendUnicast(destination, data, offset, length);
-        return;
-      }
       Message message = parse(data, offset, length);
       if (!lostMessages.test(message)) {
         super.sendUnicast(destination, data, offset, length);

@@ -102,6 +102,7 @@ class SignalEnvelopeTest {
     Message message = SignalEnvelope.message(to, header).setSrc(JGroupsAddresses.address(from));
     var out = new ByteArrayDataOutputStream();
     Util.writeMessage(message.putHeader(WireIds.TRANSPORT, new TpHeader("lab")), out, false);
+    WireVersion.stamp(out.buffer(), 0);
     return Arrays.copyOf(out.buffer(), out.position());
   }
 }

@@ -35,11 +35,7 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/**
- * Builds the tree of one YAML file from the parser's events. Made here, since the parser's own
- * composer has no limit on depth and shares aliased nodes without a bound on what walking them
- * costs.
- */
+/** Builds the tree of one YAML file from the parser's events, with limits on depth and aliases. */
 public final class YamlTree {
   private static final int MAX_DEPTH = 16;
   private static final long MAX_NODES = 400_000;
