@@ -294,7 +294,7 @@ final class ModuleRulesTest {
           "dev.starling.election");
 
   @ArchTest
-  static final ArchRule UNTYPED_JSON_USES_ONLY_THE_LANGUAGE_AND_JACKSON =
+  static final ArchRule THE_JSON_MAPPER_USES_ONLY_THE_LANGUAGE_AND_JACKSON =
       pure("dev.starling.core.json", "dev.starling.core.json", "tools.jackson.core..", "java.io");
 
   @ArchTest

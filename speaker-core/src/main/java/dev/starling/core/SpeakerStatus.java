@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.core.json.JsonField;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -74,7 +75,7 @@ public record SpeakerStatus(
       boolean settled,
       boolean draining,
       SortedSet<String> usableLinks,
-      boolean voteOnly) {
+      @JsonField.OmitEmpty boolean voteOnly) {
     /** A member that may own IPs. */
     public MemberStatus(
         String node,

@@ -3,6 +3,7 @@ package dev.starling.cli.drain;
 import dev.starling.cli.client.SpeakerOption;
 import dev.starling.cli.explain.SimulateCommand;
 import dev.starling.cli.status.Table;
+import dev.starling.core.json.JsonField;
 import dev.starling.status.cluster.NodeReport.Draining;
 import dev.starling.status.json.Json;
 import java.io.PrintWriter;
@@ -67,7 +68,7 @@ record DrainResult(
       long lostCount,
       List<Lost> lost,
       List<String> notes,
-      @Json.OmitNull @Nullable Draining connections) {}
+      @JsonField.OmitNull @Nullable Draining connections) {}
 
   /** Returns the result with a summary that first names the limit of the speaker's view. */
   DrainResult withoutQuorum(String speaker) {

@@ -1,6 +1,6 @@
 package dev.starling.cli.kubectl;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ record PodList(List<Pod> items) {
     }
   }
 
-  record Metadata(String namespace, String name, @Json.OmitEmpty String deletionTimestamp) {}
+  record Metadata(String namespace, String name, @JsonField.OmitEmpty String deletionTimestamp) {}
 
   record Spec(String nodeName, List<Container> containers, List<Volume> volumes) {}
 
@@ -31,7 +31,7 @@ record PodList(List<Pod> items) {
 
   record Capabilities(List<String> add) {}
 
-  record Volume(String name, @Json.OmitNull @Nullable Reference configMap) {}
+  record Volume(String name, @JsonField.OmitNull @Nullable Reference configMap) {}
 
   record Reference(String name) {}
 
@@ -43,13 +43,13 @@ record PodList(List<Pod> items) {
   record ContainerStatus(String name, long restartCount, State state, State lastState) {}
 
   record State(
-      @Json.OmitNull @Nullable Span waiting,
-      @Json.OmitNull @Nullable Span running,
-      @Json.OmitNull @Nullable Span terminated) {}
+      @JsonField.OmitNull @Nullable Span waiting,
+      @JsonField.OmitNull @Nullable Span running,
+      @JsonField.OmitNull @Nullable Span terminated) {}
 
   record Span(
-      @Json.OmitEmpty String reason,
-      @Json.OmitNull @Nullable Long exitCode,
-      @Json.OmitEmpty String startedAt,
-      @Json.OmitEmpty String finishedAt) {}
+      @JsonField.OmitEmpty String reason,
+      @JsonField.OmitNull @Nullable Long exitCode,
+      @JsonField.OmitEmpty String startedAt,
+      @JsonField.OmitEmpty String finishedAt) {}
 }

@@ -1,7 +1,7 @@
 /**
- * Reads and writes untyped JSON as plain Java values: maps, lists, strings, numbers and booleans.
- * The core does not use it. It is in this module because {@code status} and {@code kube} both need
- * it, and neither depends on the other. Pure.
+ * Reads JSON into records, and reads and writes it as plain Java values. No decision of the core
+ * uses it. It is in this module because {@code status} and {@code kube} both need it, and neither
+ * depends on the other. Pure.
  */
 @NullMarked
 package dev.starling.core.json;

@@ -1,9 +1,9 @@
 package dev.starling.status.balance;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.Forecast;
 import dev.starling.status.cluster.IpPage;
-import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,19 +13,21 @@ public final class BalanceFields {
   private BalanceFields() {}
 
   /** In {@code /status}: the balanced IPs in order, also those that are only routed. */
-  public record OfNode(@Json.After("connections") @Json.OmitEmpty List<BalancedIp> balance) {}
+  public record OfNode(
+      @JsonField.After("connections") @JsonField.OmitEmpty List<BalancedIp> balance) {}
 
   /** In a report: how the node divides the IPs that it owns or routes, as far as they fit. */
-  record OfReport(@Json.After("drainCoverage") @Json.OmitEmpty List<Divided> balance) {}
+  record OfReport(@JsonField.After("drainCoverage") @JsonField.OmitEmpty List<Divided> balance) {}
 
   /** The IPs that have one division. */
-  record Divided(List<String> ips, @Json.Inline Division division) {}
+  record Divided(List<String> ips, @JsonField.Inline Division division) {}
 
   /** In a node of {@code /api/cluster}. */
-  record OfMember(@Json.After("awaitsFailback") @Json.OmitNull @Nullable Integer balancedIps) {}
+  record OfMember(
+      @JsonField.After("awaitsFailback") @JsonField.OmitNull @Nullable Integer balancedIps) {}
 
   /** In an IP of {@code /api/ips}. */
-  record OfIp(@Json.OmitNull ShareTable.@Nullable Entry balance) {}
+  record OfIp(@JsonField.OmitNull ShareTable.@Nullable Entry balance) {}
 
   /**
    * In {@code /api/simulate}.
@@ -34,15 +36,15 @@ public final class BalanceFields {
    * @param shares the first of those
    */
   public record OfForecast(
-      @Json.After("moves") @Json.OmitNull @Nullable Integer shareCount,
-      @Json.After("moves") @Json.OmitEmpty List<ShareChange> shares) {}
+      @JsonField.After("moves") @JsonField.OmitNull @Nullable Integer shareCount,
+      @JsonField.After("moves") @JsonField.OmitEmpty List<ShareChange> shares) {}
 
   /** The groups of a balanced IP, in the same order before and after. */
   public record ShareChange(
       String ip, List<BalancedIp.Group> before, List<BalancedIp.Group> after) {}
 
   /** In a member's answer to {@code why}. A peer sends it only if it is in force there. */
-  record OfAnswer(@Json.After("conflict") @Json.OmitNull @Nullable Division balance) {}
+  record OfAnswer(@JsonField.After("conflict") @JsonField.OmitNull @Nullable Division balance) {}
 
   /** Returns a speaker's balanced IPs, in order. */
   public static List<BalancedIp> in(NodeStatus status) {

@@ -1,5 +1,6 @@
 package dev.starling.status.balance;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.status.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,12 @@ import java.util.TreeSet;
  * @param alone the code; empty while the IP is balanced
  */
 public record Division(
-    List<Group> groups, @Json.OmitEmpty Map<String, String> leftOut, @Json.OmitEmpty String alone) {
+    List<Group> groups,
+    @JsonField.OmitEmpty Map<String, String> leftOut,
+    @JsonField.OmitEmpty String alone) {
 
   /** The weight of each node. The {@code service} is empty if the IP has only one. */
-  public record Group(@Json.OmitEmpty String service, Map<String, Integer> weights) {}
+  public record Group(@JsonField.OmitEmpty String service, Map<String, Integer> weights) {}
 
   public static Division of(BalancedIp ip) {
     Map<String, String> leftOut = new TreeMap<>();

@@ -1,11 +1,11 @@
 package dev.starling.status.balance;
 
 import dev.starling.core.connections.balance.BalanceProblem;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.status.cluster.FeatureForecast;
 import dev.starling.status.cluster.FeatureOverview;
 import dev.starling.status.cluster.IpTable;
-import dev.starling.status.json.Json;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ public final class ShareTable implements FeatureOverview {
    *
    * @param seenBy the owner, or a node with a route; this node if that one has not reported them
    */
-  public record Entry(String seenBy, @Json.Inline BalancedIp shares) {}
+  public record Entry(String seenBy, @JsonField.Inline BalancedIp shares) {}
 
   private record Key(String node, String ip) {}
 

@@ -2,9 +2,9 @@ package dev.starling.status.cluster;
 
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
+import dev.starling.core.json.JsonField;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.status.json.FeatureFields;
-import dev.starling.status.json.Json;
 import dev.starling.status.node.AssignmentStatus;
 import dev.starling.status.node.GroupStatus;
 import java.util.List;
@@ -24,17 +24,17 @@ public record ClusterStatus(
     String node,
     String cluster,
     String time,
-    @Json.OmitEmpty boolean starting,
+    @JsonField.OmitEmpty boolean starting,
     boolean majority,
     int expected,
     int members,
     Verdict verdict,
     Ips ips,
     List<Node> nodes,
-    @Json.OmitEmpty List<ServicePrimary> primaries,
+    @JsonField.OmitEmpty List<ServicePrimary> primaries,
     List<Failover> failovers,
     List<FailoverEvent> events,
-    @Json.OmitEmpty boolean awaitsHistory,
+    @JsonField.OmitEmpty boolean awaitsHistory,
     List<AssignmentStatus.Pool> pools,
     long droppedMessages,
     FeatureFields features) {
@@ -56,13 +56,13 @@ public record ClusterStatus(
       String state,
       boolean draining,
       boolean excluded,
-      @Json.OmitEmpty boolean voteOnly,
+      @JsonField.OmitEmpty boolean voteOnly,
       @Nullable Long lastHeardMillis,
       String key,
       int owned,
-      @Json.OmitEmpty boolean awaitsFailback,
-      @Json.OmitNull NodeReport.@Nullable Draining connections,
-      @Json.OmitNull @Nullable Coverage drainCoverage,
+      @JsonField.OmitEmpty boolean awaitsFailback,
+      @JsonField.OmitNull NodeReport.@Nullable Draining connections,
+      @JsonField.OmitNull @Nullable Coverage drainCoverage,
       List<String> usableLinks,
       boolean reports,
       @Nullable Report report,
@@ -76,9 +76,9 @@ public record ClusterStatus(
 
   /** A node's report, with the times that the receiver has measured. */
   public record Report(
-      @Json.Inline NodeReport content,
+      @JsonField.Inline NodeReport content,
       long ageMillis,
-      @Json.OmitEmpty boolean overdue,
+      @JsonField.OmitEmpty boolean overdue,
       @Nullable Long clockOffsetMillis,
       long uptimeMillis) {}
 

@@ -1,6 +1,6 @@
 package dev.starling.status.cluster;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import dev.starling.status.node.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  *     be alive. Then it is the node that was cut off or paused: the old owner, or the new one.
  */
 public record Failover(
-    String id, @Json.Inline Course course, long agoMillis, @Json.OmitEmpty String outOfContact) {
+    String id,
+    @JsonField.Inline Course course,
+    long agoMillis,
+    @JsonField.OmitEmpty String outOfContact) {
   /** The most services that a record or an event names. */
   public static final int SERVICES_MAX = 32;
 

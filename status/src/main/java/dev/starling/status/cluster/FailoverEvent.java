@@ -1,6 +1,6 @@
 package dev.starling.status.cluster;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public record FailoverEvent(
     List<String> to,
     List<String> services,
     int serviceCount,
-    @Json.OmitEmpty boolean moreServices,
+    @JsonField.OmitEmpty boolean moreServices,
     int interruptions,
     List<String> failovers) {
 

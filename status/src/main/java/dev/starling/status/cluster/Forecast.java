@@ -1,7 +1,7 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.status.json.FeatureFields;
-import dev.starling.status.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +34,8 @@ public record Forecast(
       String ip,
       String service,
       @Nullable String from,
-      @Json.OmitEmpty String to,
-      @Json.OmitEmpty String reason) {}
+      @JsonField.OmitEmpty String to,
+      @JsonField.OmitEmpty String reason) {}
 
   /** How many IPs a node owns. */
   public record Owner(String node, int before, int after) {}

@@ -2,10 +2,10 @@ package dev.starling.status.cluster;
 
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerStatus;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.json.FeatureFields;
-import dev.starling.status.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,8 +34,8 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
       @Nullable String owner,
       @Nullable String silence,
       boolean problem,
-      @Json.OmitEmpty boolean unknown,
-      @Json.OmitEmpty boolean down,
+      @JsonField.OmitEmpty boolean unknown,
+      @JsonField.OmitEmpty boolean down,
       @Nullable Long sinceMillis,
       List<String> candidates,
       int candidateCount,
@@ -43,7 +43,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
       int excludedCount,
       List<String> routedBy,
       int routedByCount,
-      @Json.OmitEmpty List<String> drainedBy,
+      @JsonField.OmitEmpty List<String> drainedBy,
       FeatureFields features) {}
 
   public record Exclusion(String node, String reason) {}

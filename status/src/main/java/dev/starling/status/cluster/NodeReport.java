@@ -2,6 +2,7 @@ package dev.starling.status.cluster;
 
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
@@ -25,30 +26,30 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeReport(
     String version,
-    @Json.OmitNull @Nullable Long startedMillis,
+    @JsonField.OmitNull @Nullable Long startedMillis,
     String state,
     String why,
     boolean strained,
     String scheduling,
     long owned,
-    @Json.OmitNull @Nullable Tenures tenures,
-    @Json.OmitNull @Nullable Draining connections,
-    @Json.OmitNull @Nullable Coverage drainCoverage,
-    @Json.OmitNull @Nullable Map<String, String> refused,
+    @JsonField.OmitNull @Nullable Tenures tenures,
+    @JsonField.OmitNull @Nullable Draining connections,
+    @JsonField.OmitNull @Nullable Coverage drainCoverage,
+    @JsonField.OmitNull @Nullable Map<String, String> refused,
     String apiServer,
     List<NotAnnounced> notAnnounced,
     Settings settings,
     List<Link> links,
     int linkCount,
     Checks checks,
-    @Json.OmitEmpty List<PrimaryStatus> primaries,
+    @JsonField.OmitEmpty List<PrimaryStatus> primaries,
     @Nullable Bgp bgp,
-    @Json.OmitNull @Nullable Routes routes,
-    @Json.OmitNull @Nullable List<AssignmentStatus.Pool> pools,
+    @JsonField.OmitNull @Nullable Routes routes,
+    @JsonField.OmitNull @Nullable List<AssignmentStatus.Pool> pools,
     List<Problem> problems,
     List<Problem> warnings,
-    @Json.OmitEmpty List<Problem> notes,
-    @Json.OmitNull @Nullable Omitted omitted,
+    @JsonField.OmitEmpty List<Problem> notes,
+    @JsonField.OmitNull @Nullable Omitted omitted,
     FeatureFields features) {
 
   /** Stands in for the report of a node that has sent none. */
@@ -68,7 +69,7 @@ public record NodeReport(
   public record Omitted(int problems, int pools) {}
 
   /** A report as it is sent, with its number and the sender's wall clock. */
-  public record Stamped(@Json.Inline NodeReport report, long sequence, long timeMillis) {}
+  public record Stamped(@JsonField.Inline NodeReport report, long sequence, long timeMillis) {}
 
   /**
    * How many IPs a node drains, and their {@code open} connections; null unless all are counted.
@@ -81,7 +82,7 @@ public record NodeReport(
    * @param newest by IP, as far as they fit
    * @param others the latest claim among the remaining IPs
    */
-  public record Tenures(@Json.OmitEmpty Map<String, Long> newest, long others) {}
+  public record Tenures(@JsonField.OmitEmpty Map<String, Long> newest, long others) {}
 
   /** The Kubernetes objects that are left out for one reason. */
   public record NotAnnounced(String reason, long count, String first) {
@@ -118,7 +119,7 @@ public record NodeReport(
   public record Settings(
       List<String> faults,
       Map<String, String> values,
-      @Json.OmitEmpty Map<String, String> failbacks) {
+      @JsonField.OmitEmpty Map<String, String> failbacks) {
     /** Every speaker on Kubernetes reports this setting, and no other speaker does. */
     public static final String DRAIN_ANNOTATION = "kubernetes.drainAnnotation";
   }
@@ -143,8 +144,8 @@ public record NodeReport(
       int failing,
       int untested,
       List<FailedCheck> failed,
-      @Json.OmitEmpty List<String> down,
-      @Json.OmitEmpty Map<String, String> roles) {}
+      @JsonField.OmitEmpty List<String> down,
+      @JsonField.OmitEmpty Map<String, String> roles) {}
 
   public record FailedCheck(String service, String name, String lastError) {}
 
@@ -161,9 +162,9 @@ public record NodeReport(
   /** The routes that a router has from the node: a list, or the bits of a {@link RoutedIps}. */
   public record Routes(
       int count,
-      @Json.OmitNull @Nullable List<String> ips,
-      @Json.OmitNull @Nullable Long digest,
-      @Json.OmitNull @Nullable String bits) {}
+      @JsonField.OmitNull @Nullable List<String> ips,
+      @JsonField.OmitNull @Nullable Long digest,
+      @JsonField.OmitNull @Nullable String bits) {}
 
   NodeReport forClients() {
     return new NodeReport(

@@ -1,7 +1,7 @@
 package dev.starling.status.cluster;
 
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ public record ServicePrimary(
    * @param role as in {@link PrimaryStatus}
    * @param unfit why it would not be promoted; empty if it is {@code fit}
    */
-  public record Standby(String node, String role, boolean fit, @Json.OmitEmpty String unfit) {}
+  public record Standby(String node, String role, boolean fit, @JsonField.OmitEmpty String unfit) {}
 
   /** Returns the services by name. */
   static List<ServicePrimary> of(ClusterState state) {

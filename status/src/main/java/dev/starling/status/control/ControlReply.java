@@ -1,6 +1,6 @@
 package dev.starling.status.control;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param pauses only for a pause or a resume
  */
 public record ControlReply(
-    @Json.Inline @Nullable Speaker speaker,
-    @Json.OmitEmpty String error,
-    @Json.OmitEmpty Map<String, Object> details,
-    @Json.OmitEmpty String unstored,
-    @Json.OmitNull @Nullable Pauses pauses) {
+    @JsonField.Inline @Nullable Speaker speaker,
+    @JsonField.OmitEmpty String error,
+    @JsonField.OmitEmpty Map<String, Object> details,
+    @JsonField.OmitEmpty String unstored,
+    @JsonField.OmitNull @Nullable Pauses pauses) {
 
   public ControlReply(@Nullable Speaker speaker, String error) {
     this(speaker, error, Map.of(), "", null);
@@ -38,5 +38,5 @@ public record ControlReply(
       String otherUntil,
       String otherName,
       List<String> awaitedChecks,
-      @Json.OmitEmpty boolean wasNotPaused) {}
+      @JsonField.OmitEmpty boolean wasNotPaused) {}
 }

@@ -1,6 +1,6 @@
 package dev.starling.status.egress;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import dev.starling.status.node.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param egress the Services that have Pods on this node, or a fault here
  */
-public record EgressFields(@Json.After("connections") @Json.OmitEmpty List<Service> egress) {
+public record EgressFields(
+    @JsonField.After("connections") @JsonField.OmitEmpty List<Service> egress) {
   /**
    * One Service's egress on this node.
    *
@@ -25,10 +26,10 @@ public record EgressFields(@Json.After("connections") @Json.OmitEmpty List<Servi
       List<String> ips,
       int pods,
       int startingPods,
-      @Json.OmitNull @Nullable String sourcePorts,
+      @JsonField.OmitNull @Nullable String sourcePorts,
       String state,
-      @Json.OmitNull @Nullable String problem,
-      @Json.OmitNull @Nullable String remedy) {
+      @JsonField.OmitNull @Nullable String problem,
+      @JsonField.OmitNull @Nullable String remedy) {
     public static final String WORKING = "working";
     public static final String STARTING = "starting";
     public static final String FAILING = "failing";

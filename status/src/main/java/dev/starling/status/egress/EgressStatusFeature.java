@@ -1,7 +1,7 @@
 package dev.starling.status.egress;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.status.feature.StatusFeature;
-import dev.starling.status.json.Json;
 import dev.starling.status.why.IpFacts;
 import dev.starling.status.why.IpQuestion;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ public final class EgressStatusFeature implements StatusFeature {
   private static final int NODES_NAMED = 8;
 
   /** A member's facts about an IP; {@code egress} is null if it has nothing to do with that. */
-  record Facts(@Json.After("conflict") @Json.OmitNull @Nullable OfIp egress) {}
+  record Facts(@JsonField.After("conflict") @JsonField.OmitNull @Nullable OfIp egress) {}
 
   /** {@code pods} counts only those whose egress works. The texts are empty without a fault. */
   record OfIp(int pods, String problem, String remedy) {}

@@ -1,8 +1,8 @@
 package dev.starling.status.gateway;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.core.step.problems.gateway.GatewayProblem;
 import dev.starling.status.feature.StatusFeature;
-import dev.starling.status.json.Json;
 import dev.starling.status.why.IpFacts;
 import dev.starling.status.why.IpQuestion;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GatewayStatusFeature implements StatusFeature {
   /** The message of the member's problem. Only a member that announces the IP sends it. */
-  record Facts(@Json.After("conflict") @Json.OmitNull @Nullable String gatewayFault) {}
+  record Facts(@JsonField.After("conflict") @JsonField.OmitNull @Nullable String gatewayFault) {}
 
   @Override
   public @Nullable Record facts(IpQuestion question) {

@@ -1,5 +1,8 @@
 package dev.starling.status.json;
 
+import dev.starling.core.json.JsonField;
+import dev.starling.core.json.RecordMapper;
+import dev.starling.core.json.RecordShape;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The fields that optional features add to the JSON object of a shared record. The shared record
  * has one component of this type, and so names no feature. A feature declares its fields as a
  * record of its own, and {@link Json} writes that record's components among those of the shared
- * one, each where its {@link Json.After} says.
+ * one, each where its {@link JsonField.After} says.
  *
  * <p>A reader does not know which features the writer has. It keeps every field that the shared
  * record lacks, and {@link #get} makes a feature's record of them when that feature asks.
@@ -46,18 +49,26 @@ public final class FeatureFields {
   }
 
   /** Keeps the fields of a parsed object that are not {@code known}, each in its place. */
-  static FeatureFields read(Map<?, ?> object, Set<String> known) {
-    List<Entry> entries = new ArrayList<>();
-    String after = "";
-    for (Map.Entry<?, ?> field : object.entrySet()) {
-      String name = String.valueOf(field.getKey());
-      if (known.contains(name)) {
-        after = name;
-      } else {
-        entries.add(new Entry(after, name, field.getValue()));
-      }
+  static final class Reader implements RecordMapper.OtherFields {
+    @Override
+    public Class<?> type() {
+      return FeatureFields.class;
     }
-    return entries.isEmpty() ? NONE : new FeatureFields(entries, Map.of());
+
+    @Override
+    public FeatureFields read(Map<?, ?> object, Set<String> known) {
+      List<Entry> entries = new ArrayList<>();
+      String after = "";
+      for (Map.Entry<?, ?> field : object.entrySet()) {
+        String name = String.valueOf(field.getKey());
+        if (known.contains(name)) {
+          after = name;
+        } else {
+          entries.add(new Entry(after, name, field.getValue()));
+        }
+      }
+      return entries.isEmpty() ? NONE : new FeatureFields(entries, Map.of());
+    }
   }
 
   /** Returns a copy that also has the components of {@code record}, unless that is null. */
@@ -66,9 +77,9 @@ public final class FeatureFields {
       return this;
     }
     List<Entry> more = new ArrayList<>(entries);
-    for (RecordType.Field field : RecordType.of(record.getClass()).fields()) {
+    for (RecordShape.Field field : RecordShape.of(record.getClass()).fields()) {
       Object value = field.valueIn(record);
-      if (!field.omits(value)) {
+      if (!Json.omits(field, value)) {
         more.add(new Entry(field.after(), field.name(), value));
       }
     }

@@ -4,14 +4,12 @@ import dev.starling.core.health.PrivateText;
 import dev.starling.core.json.JsonFaults;
 import dev.starling.core.json.JsonReader;
 import dev.starling.core.json.JsonWriter;
+import dev.starling.core.json.RecordMapper;
+import dev.starling.core.json.RecordShape;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.lang.annotation.ElementType;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.Target;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,11 +32,8 @@ import tools.jackson.core.util.DefaultPrettyPrinter;
  * A {@link PrivateText} is written as its summary. A component of the type {@link FeatureFields}
  * stands for the fields of the optional features.
  *
- * <p>An older or newer speaker may have written the input. Reading therefore ignores unknown
- * fields. A field that is absent or has another type becomes null if its component is {@code
- * Nullable}, and otherwise empty, false or zero. Lists and maps drop such elements.
- * jackson-databind would cost 0.4 s of CPU time and 11 MB at its first use, and jackson-jr refuses
- * a wrong type.
+ * <p>An older or newer speaker may have written the input. The {@link RecordMapper} that reads it
+ * therefore ignores unknown fields, and tolerates absent ones and those of another type.
  */
 public final class Json {
 
@@ -52,57 +47,14 @@ public final class Json {
   // The factory's own limit refuses a deep nesting.
   private static final JsonReader READER =
       new JsonReader(Integer.MAX_VALUE, JsonParser::currentName, Json::leaf);
+  private static final RecordMapper MAPPER =
+      new RecordMapper(
+          RecordMapper.OddEntry.OMITTED,
+          Map.of(PrivateText.class, PrivateText.NONE, FeatureFields.class, FeatureFields.NONE),
+          new FeatureFields.Reader());
   private static final JsonWriter WRITER = new JsonWriter(Json::plain);
   private static final JsonWriter REVEALING =
       new JsonWriter(value -> value instanceof PrivateText text ? text.reveal() : plain(value));
-
-  /** Omits the field if the component is null. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface OmitNull {}
-
-  /** Omits the field if the component is null, false, or an empty string, list or map. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface OmitEmpty {}
-
-  /**
-   * Puts the fields of a record into the enclosing object. A {@code Nullable} record is read as
-   * null if none of its fields is there.
-   */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface Inline {}
-
-  /** Never writes the component, and reads it as absent. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface Ignore {}
-
-  /** Writes only the first elements of a list. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface Limit {
-    int value();
-  }
-
-  /** Names a field whose name is no Java identifier. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface Name {
-    String value();
-  }
-
-  /**
-   * Places a component of a feature's record after this field of the shared record, or where that
-   * field would be if it is omitted. Without it, the component comes last. See {@link
-   * FeatureFields}.
-   */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Target(ElementType.RECORD_COMPONENT)
-  public @interface After {
-    String value();
-  }
 
   private static final class Indenting extends ObjectWriteContext.Base {
     @Override
@@ -140,14 +92,14 @@ public final class Json {
   /** {@code outer} are the features' fields of the record into which this one is inlined. */
   private static void putFields(
       Record record, List<FeatureFields.Entry> outer, Map<String, @Nullable Object> fields) {
-    RecordType type = RecordType.of(record.getClass());
-    List<FeatureFields.Entry> own = type.featuresIn(record).entries();
+    RecordShape shape = RecordShape.of(record.getClass());
+    List<FeatureFields.Entry> own = featuresIn(record, shape).entries();
     List<FeatureFields.Entry> added = own.isEmpty() ? outer : own;
-    for (RecordType.Field field : type.fields()) {
+    for (RecordShape.Field field : shape.fields()) {
       Object value = field.valueIn(record);
       if (field.inline() && value instanceof Record part) {
         putFields(part, added, fields);
-      } else if (!field.omits(value)) {
+      } else if (!omits(field, value)) {
         fields.put(field.name(), value);
       }
       for (FeatureFields.Entry each : added) {
@@ -158,6 +110,26 @@ public final class Json {
     }
     // A field that has its place already keeps it.
     own.forEach(each -> fields.put(each.name(), each.value()));
+  }
+
+  private static FeatureFields featuresIn(Record record, RecordShape shape) {
+    for (RecordShape.Field field : shape.fields()) {
+      if (field.type() == FeatureFields.class
+          && field.valueIn(record) instanceof FeatureFields added) {
+        return added;
+      }
+    }
+    return FeatureFields.NONE;
+  }
+
+  /** Whether the component has no field of its own name with this value. */
+  static boolean omits(RecordShape.Field field, @Nullable Object value) {
+    if (value == null) {
+      return field.ignored() || field.inline() || field.omitNull() || field.omitEmpty();
+    }
+    return field.ignored()
+        || value instanceof FeatureFields
+        || (field.omitEmpty() && MAPPER.emptyValue(field.type()).equals(value));
   }
 
   /** Returns what {@link #write} writes. */
@@ -209,7 +181,11 @@ public final class Json {
 
   /** Reads a record from the result of {@link #parse}, or from a part of it. */
   public static <T extends Record> T convert(@Nullable Object parsed, Class<T> type) {
-    return type.cast(RecordType.of(type).read(parsed instanceof Map<?, ?> map ? map : Map.of()));
+    try {
+      return MAPPER.read(new ParsedValue(parsed), type);
+    } catch (IOException e) {
+      throw new IllegalStateException("parsed JSON needs no I/O", e);
+    }
   }
 
   /** Returns the record that an object without fields gives. */

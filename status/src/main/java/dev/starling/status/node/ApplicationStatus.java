@@ -2,10 +2,10 @@ package dev.starling.status.node;
 
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
-import dev.starling.status.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of all health checks and commands. */
 public record ApplicationStatus(
-    @Json.OmitEmpty List<Check> checks, @Json.OmitEmpty List<Command> commands) {
+    @JsonField.OmitEmpty List<Check> checks, @JsonField.OmitEmpty List<Command> commands) {
 
   /** The command that has problems of its own. */
   public static final String ROUTE_COMMAND = "routeCommand";
@@ -143,15 +143,15 @@ public record ApplicationStatus(
       String service,
       String name,
       String state,
-      @Json.Ignore boolean good,
-      @Json.OmitEmpty String role,
+      @JsonField.Ignore boolean good,
+      @JsonField.OmitEmpty String role,
       long ageMillis,
       String onFailure,
-      @Json.Ignore long penalty,
+      @JsonField.Ignore long penalty,
       long passes,
       long failures,
       long tookMillis,
-      @Json.Ignore long tookNanos,
+      @JsonField.Ignore long tookNanos,
       PrivateText lastError,
       long lastErrorAgoMillis) {
 
@@ -175,14 +175,14 @@ public record ApplicationStatus(
       String command,
       String state,
       long ageMillis,
-      @Json.Ignore long sinceNanos,
+      @JsonField.Ignore long sinceNanos,
       String reason,
       long successes,
       long failures,
-      @Json.Ignore boolean failed,
+      @JsonField.Ignore boolean failed,
       PrivateText error,
-      @Json.OmitNull @Nullable Long dropped,
-      @Json.Ignore boolean droppedLately) {
+      @JsonField.OmitNull @Nullable Long dropped,
+      @JsonField.Ignore boolean droppedLately) {
 
     private boolean isFence() {
       return command.equals(FENCE_COMMAND);

@@ -1,6 +1,6 @@
 package dev.starling.status.node;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 
 /**
@@ -23,7 +23,7 @@ public record AssignmentStatus(
     List<Pool> pools,
     long pendingCount,
     int findingCount,
-    @Json.Limit(200) List<Finding> findings) {
+    @JsonField.Limit(200) List<Finding> findings) {
 
   public boolean leads() {
     return role.equals("leader");

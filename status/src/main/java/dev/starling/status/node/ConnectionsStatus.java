@@ -2,7 +2,7 @@ package dev.starling.status.node;
 
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionsStatus(
     List<Drain> drains,
-    @Json.OmitNull @Nullable Reset reset,
-    @Json.OmitNull @Nullable Coverage coverage,
-    @Json.OmitEmpty List<PathStatus.Path> paths) {
+    @JsonField.OmitNull @Nullable Reset reset,
+    @JsonField.OmitNull @Nullable Coverage coverage,
+    @JsonField.OmitEmpty List<PathStatus.Path> paths) {
   /** Returns the drains of this node. */
   public List<Progress> own() {
     return drains.stream().map(Drain::progress).filter(Objects::nonNull).toList();
@@ -32,7 +32,7 @@ public record ConnectionsStatus(
    * @param progress null for another node
    */
   public record Drain(
-      String ip, String node, boolean absent, @Json.Inline @Nullable Progress progress) {}
+      String ip, String node, boolean absent, @JsonField.Inline @Nullable Progress progress) {}
 
   /** The {@code open} connections are null before the first count. */
   public record Progress(String service, @Nullable Integer open, long remainingMillis) {}

@@ -1,6 +1,6 @@
 package dev.starling.status.node;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 public record KubernetesStatus(
     boolean connected,
     List<Kind> kinds,
-    @Json.Limit(200) List<NotAnnounced> notAnnounced,
+    @JsonField.Limit(200) List<NotAnnounced> notAnnounced,
     int notAnnouncedCount,
     String problem,
     Map<String, Long> requests,
     long snapshots,
     boolean synced,
-    @Json.OmitNull @Nullable Writes writes) {
+    @JsonField.OmitNull @Nullable Writes writes) {
   /** The detail of a Service without an advertisement here, which need not be an outage. */
   public static final String LEFT_TO_BGP = "MetalLB's speaker may announce it by BGP";
 
@@ -59,7 +59,7 @@ public record KubernetesStatus(
       String since,
       long objects,
       long leftOut,
-      @Json.Ignore long leftOutNow,
+      @JsonField.Ignore long leftOutNow,
       long lists,
       long watches,
       String lastError) {

@@ -7,10 +7,10 @@ import dev.starling.core.SpeakerStatus.ViewStatus;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.health.PrivateText;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.json.FeatureFields;
-import dev.starling.status.json.Json;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -35,30 +35,30 @@ public record NodeStatus(
     String version,
     long uptimeMillis,
     String time,
-    @Json.OmitNull @Nullable Long staleMillis,
+    @JsonField.OmitNull @Nullable Long staleMillis,
     String node,
     State state,
     boolean majority,
     int expected,
     boolean witnessed,
     List<Problem> problems,
-    @Json.OmitEmpty List<Problem> warnings,
-    @Json.OmitEmpty List<Problem> notes,
+    @JsonField.OmitEmpty List<Problem> warnings,
+    @JsonField.OmitEmpty List<Problem> notes,
     Permit permit,
     @Nullable ViewStatus view,
-    @Json.OmitEmpty List<Restart> restarts,
-    @Json.OmitEmpty List<Damping> damping,
+    @JsonField.OmitEmpty List<Restart> restarts,
+    @JsonField.OmitEmpty List<Damping> damping,
     List<Link> links,
     List<Ip> ips,
-    @Json.OmitEmpty List<PrimaryStatus> primaries,
-    @Json.OmitEmpty ConnectionsStatus connections,
-    @Json.OmitNull @Nullable Probes serviceProbes,
-    @Json.OmitNull @Nullable RoutingStatus bgp,
-    @Json.OmitNull @Nullable AssignmentStatus assignment,
-    @Json.Inline ApplicationStatus applications,
+    @JsonField.OmitEmpty List<PrimaryStatus> primaries,
+    @JsonField.OmitEmpty ConnectionsStatus connections,
+    @JsonField.OmitNull @Nullable Probes serviceProbes,
+    @JsonField.OmitNull @Nullable RoutingStatus bgp,
+    @JsonField.OmitNull @Nullable AssignmentStatus assignment,
+    @JsonField.Inline ApplicationStatus applications,
     List<Failover> failovers,
     GroupStatus membership,
-    @Json.OmitNull @Nullable KubernetesStatus kubernetes,
+    @JsonField.OmitNull @Nullable KubernetesStatus kubernetes,
     Config config,
     String scheduling,
     FeatureFields features) {
@@ -110,7 +110,8 @@ public record NodeStatus(
   }
 
   /** The service probes of this node. The {@code notes} say why other ports have no result. */
-  public record Probes(int ports, int passed, int failed, @Json.OmitEmpty List<String> notes) {}
+  public record Probes(
+      int ports, int passed, int failed, @JsonField.OmitEmpty List<String> notes) {}
 
   /** The lease; {@code remainingMillis} is null if it has no end. */
   public record Permit(boolean held, @Nullable Long remainingMillis) {}
@@ -122,7 +123,7 @@ public record NodeStatus(
       long remainingMillis,
       int ips,
       int answering,
-      @Json.Ignore @Nullable Grace grace) {}
+      @JsonField.Ignore @Nullable Grace grace) {}
 
   /**
    * A member that has failed repeatedly, and takes IPs back only after a delay.
@@ -132,7 +133,7 @@ public record NodeStatus(
    */
   public record Damping(
       String node,
-      @Json.OmitEmpty String service,
+      @JsonField.OmitEmpty String service,
       int failures,
       long delayMillis,
       @Nullable Long remainingMillis) {}
@@ -169,8 +170,8 @@ public record NodeStatus(
       Map<String, String> excluded,
       Collection<String> links,
       long sinceMillis,
-      @Json.OmitEmpty String address,
-      @Json.OmitNull @Nullable List<String> addressOn) {
+      @JsonField.OmitEmpty String address,
+      @JsonField.OmitNull @Nullable List<String> addressOn) {
 
     /** Whether the IP has no owner, or this node owns it and does not answer. */
     public boolean isSilent() {

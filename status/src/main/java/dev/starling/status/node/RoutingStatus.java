@@ -1,7 +1,7 @@
 package dev.starling.status.node;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.frr.state.FrrState;
-import dev.starling.status.json.Json;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ public record RoutingStatus(
     @Nullable Long localAs,
     @Nullable String routerId,
     int listenPort,
-    @Json.OmitEmpty String frrConfiguration,
+    @JsonField.OmitEmpty String frrConfiguration,
     boolean converged,
     List<String> refused,
     List<Daemon> daemons,
@@ -31,10 +31,10 @@ public record RoutingStatus(
     List<StaticBfd> staticBfd,
     FastWithdrawal fastWithdrawal,
     int rejectedCount,
-    @Json.Limit(256) List<Rejected> rejected,
+    @JsonField.Limit(256) List<Rejected> rejected,
     List<Route> routes,
-    @Json.OmitEmpty boolean filtered,
-    @Json.Ignore FrrState frr) {
+    @JsonField.OmitEmpty boolean filtered,
+    @JsonField.Ignore FrrState frr) {
 
   public record Daemon(
       String name, boolean connected, String version, String error, long restarts) {}
@@ -62,7 +62,7 @@ public record RoutingStatus(
       @Nullable String source,
       boolean multihop,
       String profile,
-      @Json.Inline Bfd session) {}
+      @JsonField.Inline Bfd session) {}
 
   /** The {@code state} is off, waiting or active. */
   public record FastWithdrawal(String state, List<String> waitingFor, long med) {}
@@ -84,6 +84,6 @@ public record RoutingStatus(
       String reason,
       String why,
       Collection<String> prefixes,
-      @Json.Name("static") boolean isStatic,
+      @JsonField.Name("static") boolean isStatic,
       Collection<String> peers) {}
 }

@@ -4,13 +4,13 @@ import dev.starling.core.announce.provider.PendingRoute;
 import dev.starling.core.announce.provider.PendingRoutes;
 import dev.starling.core.announce.provider.ProviderProblem;
 import dev.starling.core.announce.provider.RouteCommand;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.cluster.FeatureOverview;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.feature.StatusFeature;
-import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.why.IpFacts;
 import dev.starling.status.why.IpQuestion;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProviderStatusFeature implements StatusFeature {
   /** A member's facts about an IP; {@code provider} is null unless a provider routes it. */
-  record Facts(@Json.After("conflict") @Json.OmitNull @Nullable Route provider) {}
+  record Facts(@JsonField.After("conflict") @JsonField.OmitNull @Nullable Route provider) {}
 
   /** What the owner knows of the provider's route. The texts are empty if it has no problem. */
   record Route(boolean served, String problem, String remedy) {}

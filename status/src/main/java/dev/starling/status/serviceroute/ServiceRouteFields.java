@@ -1,6 +1,6 @@
 package dev.starling.status.serviceroute;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import dev.starling.status.node.NodeStatus;
 import java.util.List;
 
@@ -9,13 +9,14 @@ import java.util.List;
  * routes fills it, and {@code starling status} prints it.
  */
 public record ServiceRouteFields(
-    @Json.After("primaries") @Json.OmitEmpty List<Route> serviceRoutes) {
+    @JsonField.After("primaries") @JsonField.OmitEmpty List<Route> serviceRoutes) {
   /**
    * A kernel route that a service's settings ask for.
    *
    * @param state installed, standby or failed
    */
-  public record Route(String service, String route, String state, @Json.OmitEmpty String error) {}
+  public record Route(
+      String service, String route, String state, @JsonField.OmitEmpty String error) {}
 
   /** Returns the routes in a speaker's status. */
   public static List<Route> in(NodeStatus status) {

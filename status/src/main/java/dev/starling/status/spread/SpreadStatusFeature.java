@@ -1,12 +1,12 @@
 package dev.starling.status.spread;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.pipeline.explain.RankingReasons;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.FeatureForecast;
 import dev.starling.status.cluster.FeatureOverview;
 import dev.starling.status.feature.StatusFeature;
-import dev.starling.status.json.Json;
 import dev.starling.status.why.IpFacts;
 import dev.starling.status.why.IpQuestion;
 import dev.starling.status.why.Reason;
@@ -23,10 +23,10 @@ public final class SpreadStatusFeature implements StatusFeature {
   private static final String EVEN = "even";
 
   /** The field of {@code /api/cluster}. */
-  record OfCluster(@Json.OmitNull @Nullable String spread) {}
+  record OfCluster(@JsonField.OmitNull @Nullable String spread) {}
 
   /** A member's facts; {@code spread} is null unless the spread has chosen it among equals. */
-  record Facts(@Json.After("byHash") @Json.OmitNull @Nullable Counts spread) {}
+  record Facts(@JsonField.After("byHash") @JsonField.OmitNull @Nullable Counts spread) {}
 
   /** The IPs of the node, and the fewest and the most of any candidate. */
   record Counts(int owned, int least, int most) {}

@@ -1,5 +1,6 @@
 package dev.starling.status.why;
 
+import dev.starling.core.json.JsonField;
 import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.ConnectionsStatus;
@@ -21,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public record IpFacts(
     String ip,
     String service,
-    @Json.Inline @Nullable Election election,
-    @Json.OmitNull @Nullable Route route,
+    @JsonField.Inline @Nullable Election election,
+    @JsonField.OmitNull @Nullable Route route,
     @Nullable String check,
-    @Json.OmitEmpty List<ConnectionsStatus.Drain> drains,
-    @Json.OmitEmpty List<NodeStatus.Damping> damping,
-    @Json.OmitNull @Nullable String conflict,
-    @Json.OmitNull @Nullable WeakEvidence weakEvidence,
+    @JsonField.OmitEmpty List<ConnectionsStatus.Drain> drains,
+    @JsonField.OmitEmpty List<NodeStatus.Damping> damping,
+    @JsonField.OmitNull @Nullable String conflict,
+    @JsonField.OmitNull @Nullable WeakEvidence weakEvidence,
     FeatureFields features) {
   /** The texts of the problem {@code witness_replaced}. */
   public record WeakEvidence(String message, String remedy) {}
@@ -56,9 +57,9 @@ public record IpFacts(
       boolean byHash,
       @Nullable List<String> candidates,
       @Nullable Map<String, String> excluded,
-      @Json.OmitNull @Nullable String demotion,
-      @Json.OmitNull @Nullable Reserved reserved,
-      @Json.Inline @Nullable Grace grace) {
+      @JsonField.OmitNull @Nullable String demotion,
+      @JsonField.OmitNull @Nullable Reserved reserved,
+      @JsonField.Inline @Nullable Grace grace) {
 
     static final Election NONE = Json.empty(Election.class);
 
@@ -77,7 +78,7 @@ public record IpFacts(
   public record Route(
       String withheld,
       boolean delivered,
-      @Json.Name("static") boolean isStatic,
+      @JsonField.Name("static") boolean isStatic,
       List<String> up,
       List<String> down) {}
 }

@@ -1,6 +1,6 @@
 package dev.starling.status.why;
 
-import dev.starling.status.json.Json;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param near similar names; null if there is a {@code match}
  */
 public record NodeAnswer(
-    @Json.OmitNull @Nullable List<String> near, @Json.Inline @Nullable Match match) {
+    @JsonField.OmitNull @Nullable List<String> near, @JsonField.Inline @Nullable Match match) {
 
   /** The services that the subject may mean, and the first of {@code ipCount} IPs. */
   public record Match(List<Service> services, int ipCount, List<IpFacts> ips) {}
@@ -19,9 +19,9 @@ public record NodeAnswer(
   /** A service. On hosts it has only a name. */
   public record Service(
       String name,
-      @Json.Inline @Nullable Plan plan,
-      @Json.Inline @Nullable Finding finding,
-      @Json.Inline @Nullable Allocator allocator) {}
+      @JsonField.Inline @Nullable Plan plan,
+      @JsonField.Inline @Nullable Finding finding,
+      @JsonField.Inline @Nullable Allocator allocator) {}
 
   /**
    * Why the plan leaves a Service out, if it does. The answer to a peer names no nodes.
@@ -32,14 +32,14 @@ public record NodeAnswer(
       String withheld,
       String detail,
       @Nullable Map<String, String> excluded,
-      @Json.OmitNull @Nullable Kept kept,
-      @Json.OmitNull @Nullable List<String> cordoned) {}
+      @JsonField.OmitNull @Nullable Kept kept,
+      @JsonField.OmitNull @Nullable List<String> cordoned) {}
 
   /** Why a Service keeps a former pool or advertisement, and how to end that. */
   public record Kept(String message, String remedy) {}
 
   /** What the allocator reports on a Service. */
-  public record Finding(@Json.Name("finding") String cause, String message) {}
+  public record Finding(@JsonField.Name("finding") String cause, String message) {}
 
   public record Allocator(boolean assigns, String waitingFor) {}
 }

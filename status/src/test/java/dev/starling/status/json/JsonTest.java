@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.starling.core.json.JsonField;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,24 +17,27 @@ class JsonTest {
 
   private record Whole(
       String name,
-      @Json.Name("static") boolean fixed,
+      @JsonField.Name("static") boolean fixed,
       @Nullable Long age,
-      @Json.OmitNull JsonTest.@Nullable Part part,
-      @Json.OmitEmpty List<Part> parts,
+      @JsonField.OmitNull JsonTest.@Nullable Part part,
+      @JsonField.OmitEmpty List<Part> parts,
       Map<String, List<String>> links,
-      @Json.Inline @Nullable Part inlined,
-      @Json.Ignore long hidden) {}
+      @JsonField.Inline @Nullable Part inlined,
+      @JsonField.Ignore long hidden) {}
 
   private record Shared(
-      String name, @Json.OmitEmpty String note, @Json.Inline Part part, FeatureFields features) {}
+      String name,
+      @JsonField.OmitEmpty String note,
+      @JsonField.Inline Part part,
+      FeatureFields features) {}
 
-  private record Outer(@Json.Inline Shared shared, long sequence) {}
+  private record Outer(@JsonField.Inline Shared shared, long sequence) {}
 
   private record Added(
       int last,
-      @Json.After("note") List<Part> parts,
-      @Json.After("count") String inner,
-      @Json.OmitEmpty String unused) {}
+      @JsonField.After("note") List<Part> parts,
+      @JsonField.After("count") String inner,
+      @JsonField.OmitEmpty String unused) {}
 
   private static final Whole EMPTY = new Whole("", false, null, null, List.of(), Map.of(), null, 0);
 

@@ -6,6 +6,7 @@ import dev.starling.cli.doctor.rules.Right;
 import dev.starling.cli.doctor.rules.RightsCheck;
 import dev.starling.cli.doctor.rules.Topic;
 import dev.starling.cli.feature.CommandFeatures;
+import dev.starling.core.json.JsonField;
 import dev.starling.kube.client.ApiConnection;
 import dev.starling.kube.client.ApiReply;
 import dev.starling.kube.client.ApiRequest;
@@ -36,7 +37,7 @@ final class RightsSurvey {
 
   private final ApiRequests requests;
 
-  private record Review(@Json.OmitNull @Nullable Spec spec, String apiVersion, String kind) {}
+  private record Review(@JsonField.OmitNull @Nullable Spec spec, String apiVersion, String kind) {}
 
   private record Spec(Attributes resourceAttributes) {}
 

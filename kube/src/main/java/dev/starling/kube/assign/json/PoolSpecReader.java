@@ -1,9 +1,9 @@
 package dev.starling.kube.assign.json;
 
+import dev.starling.core.json.Checked;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.client.json.Binder;
-import dev.starling.kube.client.json.Checked;
 import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.client.json.Metadata;
 import dev.starling.kube.client.json.MetadataReader;

@@ -1,9 +1,9 @@
 package dev.starling.kube.watch.readers;
 
+import dev.starling.core.json.Checked;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.ipam.syntax.LabelSelector.Requirement;
 import dev.starling.kube.client.json.Binder;
-import dev.starling.kube.client.json.Checked;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

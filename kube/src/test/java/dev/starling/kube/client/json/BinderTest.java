@@ -3,6 +3,7 @@ package dev.starling.kube.client.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.core.json.Checked;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ class BinderTest {
 
   record Strict(Checked<List<String>> texts) {}
 
-  record Unsupported(double number) {}
+  record Unsupported(float number) {}
 
   @Test
   void eachComponentTakesTheFieldOfItsName() throws IOException {
@@ -123,7 +124,7 @@ class BinderTest {
   @Test
   void anUnsupportedComponentIsNamed() {
     assertThatThrownBy(() -> read(Binder.of(Unsupported.class), "{}"))
-        .hasMessage("cannot bind JSON to double");
+        .hasMessage("cannot bind JSON to float");
   }
 
   /** Single quotes are double ones. */

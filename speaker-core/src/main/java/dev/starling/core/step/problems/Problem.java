@@ -1,5 +1,6 @@
 package dev.starling.core.step.problems;
 
+import dev.starling.core.json.JsonField;
 import java.util.List;
 
 /**
@@ -11,7 +12,12 @@ import java.util.List;
  * @param remedy one sentence that says what the operator should do
  * @param ips the first 16 service IPs that are affected, if the source knows them
  */
-public record Problem(String cause, String peer, String message, String remedy, List<String> ips) {
+public record Problem(
+    String cause,
+    String peer,
+    String message,
+    String remedy,
+    @JsonField.OmitEmpty List<String> ips) {
   private static final int IPS_MAX = 16;
 
   public Problem {

@@ -1,7 +1,7 @@
 package dev.starling.kube.deadnode.marks.json;
 
+import dev.starling.core.json.Checked;
 import dev.starling.kube.client.json.Binder;
-import dev.starling.kube.client.json.Checked;
 import dev.starling.kube.client.json.JsonBody;
 import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.deadnode.marks.rules.NodeMarks;

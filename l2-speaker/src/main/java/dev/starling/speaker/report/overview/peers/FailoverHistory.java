@@ -2,6 +2,7 @@ package dev.starling.speaker.report.overview.peers;
 
 import dev.starling.core.FlightRecord;
 import dev.starling.core.Note;
+import dev.starling.core.json.JsonField;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
@@ -68,7 +69,7 @@ final class FailoverHistory {
   record Index(List<Known> records, boolean reply) {}
 
   /** A record's id, and the parts of it that can be corrected. */
-  record Known(String id, long agoMillis, @Json.OmitEmpty String outOfContact) {}
+  record Known(String id, long agoMillis, @JsonField.OmitEmpty String outOfContact) {}
 
   private final MemberId self;
   private final String node;
