@@ -216,9 +216,6 @@ class ParsersTest {
               "dev.starling.cli.bundle.HostParts", "splits its own commands, and copies text"),
           Map.entry(
               "dev.starling.settings.config.SettingsSchema", "reads the defaults of the settings"),
-          Map.entry(
-              "dev.starling.settings.config.ValueSchemas",
-              "splits the words of the settings' kinds"),
           Map.entry("dev.starling.settings.config.Variables", "splits a variable into words"),
           Map.entry("dev.starling.cli.client.SpeakerClient", "hands over to Json"),
           Map.entry("dev.starling.cli.client.SpeakerOption", "the JDK parses the caller's address"),

@@ -8,6 +8,7 @@ import dev.starling.core.cluster.DrainState;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.Plural;
 import dev.starling.status.cluster.ClusterStatus;
+import dev.starling.status.control.ControlRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -267,12 +268,12 @@ final class DrainProgress {
 
   private String remedy(String reason) {
     return switch (reason) {
-      case "drain: true" -> "Remove 'drain: true' from the settings of " + name + ".";
-      case "starling drain" -> "Run 'starling undrain' on " + name + ".";
+      case DrainState.SETTING -> "Remove 'drain: true' from the settings of " + name + ".";
+      case ControlRequest.REASON -> "Run 'starling undrain' on " + name + ".";
       case "DRAIN_ANNOTATION" -> "Run 'kubectl starling undrain " + name + "'.";
       case "CORDONED" -> "Run 'kubectl uncordon " + name + "'.";
       case DrainState.MEMBER_TOO_OLD -> "Upgrade the speaker that 'starling status' names.";
-      case "told to end" -> "The speaker of " + name + " is stopping.";
+      case DrainState.STOPPING -> "The speaker of " + name + " is stopping.";
       default -> "For " + reason + ", see 'kubectl describe node " + name + "'.";
     };
   }

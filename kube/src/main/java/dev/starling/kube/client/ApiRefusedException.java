@@ -32,6 +32,11 @@ public final class ApiRefusedException extends IOException {
   /** Whether the same request would be refused again, as with a missing permission. */
   public boolean isFinal() {
     int code = status.code();
-    return code >= CLIENT_ERRORS && code < SERVER_ERRORS && code != TIMEOUT && code != THROTTLED;
+    return isClientError() && code != TIMEOUT && code != THROTTLED;
+  }
+
+  /** Whether the code is 4xx. A 5xx may come from a proxy that does not reach the server. */
+  public boolean isClientError() {
+    return status.code() >= CLIENT_ERRORS && status.code() < SERVER_ERRORS;
   }
 }

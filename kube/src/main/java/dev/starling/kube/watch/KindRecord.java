@@ -16,6 +16,7 @@ final class KindRecord {
   private long lists;
   private long watches;
   private @Nullable String lastError;
+  private boolean answered;
 
   /** {@code stateChanged} must not block. */
   KindRecord(String name, Runnable stateChanged) {
@@ -31,7 +32,9 @@ final class KindRecord {
     watches++;
   }
 
-  synchronized void failed(String why) {
+  /** {@code byServer} becomes {@link KindStatus#answered}. */
+  synchronized void failed(String why, boolean byServer) {
+    answered = byServer;
     lastError = why;
   }
 
@@ -44,8 +47,8 @@ final class KindRecord {
   }
 
   /** Records the error, and marks this kind as lost unless it is still starting. */
-  synchronized void lose(String why) {
-    lastError = why;
+  synchronized void lose(String why, boolean byServer) {
+    failed(why, byServer);
     if (state != State.STARTING) {
       become(State.LOST);
     }
@@ -53,6 +56,6 @@ final class KindRecord {
 
   synchronized KindStatus status(int objects, long dropped, int leftOut) {
     return new KindStatus(
-        name, state, objects, dropped, leftOut, sinceMillis, lists, watches, lastError);
+        name, state, objects, dropped, leftOut, sinceMillis, lists, watches, lastError, answered);
   }
 }

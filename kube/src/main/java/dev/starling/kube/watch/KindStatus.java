@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param lists the number of complete lists, not of pages
  * @param watches the number of watches started
  * @param lastError one line, or null if there was none yet
+ * @param answered whether that error is a refusal (4xx) or an implausible answer of the server
  */
 public record KindStatus(
     String name,
@@ -26,7 +27,8 @@ public record KindStatus(
     long sinceMillis,
     long lists,
     long watches,
-    @Nullable String lastError) {
+    @Nullable String lastError,
+    boolean answered) {
   /** Whether the kind is not known at present because the speaker lacks the right to watch it. */
   public boolean isForbidden() {
     return (state == State.STARTING || state == State.LOST)

@@ -399,14 +399,16 @@ public final class Reflector<T> implements Runnable {
       failures = 0;
       return 0;
     }
-    record.failed(ApiConnection.reason(why));
+    record.failed(
+        ApiConnection.reason(why),
+        why instanceof ApiRefusedException refusal && refusal.isClientError());
     return backoff.nextMillis();
   }
 
   private long unreachable(IOException why) {
     away();
     doubtedNanos = null;
-    return failed(ApiConnection.reason(why));
+    return failed(ApiConnection.reason(why), /* byServer= */ false);
   }
 
   /**
@@ -436,7 +438,7 @@ public final class Reflector<T> implements Runnable {
     }
     if (status.code() == ApiStatus.GONE) {
       dropVersion("the last known version has expired (410)");
-      record.failed(ApiConnection.reason(refusal));
+      record.failed(ApiConnection.reason(refusal), /* byServer= */ true);
       return backoff.nextMillis();
     }
     if (status.code() == ApiStatus.NOT_FOUND && resource.optional()) {
@@ -473,7 +475,7 @@ public final class Reflector<T> implements Runnable {
       LOG.atError().setCause(mistake).log("cannot process the {}", resource.name());
     }
     dropVersion("an internal error occurred");
-    return failed("internal error: " + why);
+    return failed("internal error: " + why, /* byServer= */ false);
   }
 
   /** Handles a 404. A resource that existed is dropped only after {@link KubeTimes#doubt}. */
@@ -498,7 +500,7 @@ public final class Reflector<T> implements Runnable {
   }
 
   private long doubted(String why) {
-    record.lose(why);
+    record.lose(why, /* byServer= */ true);
     health.doubted(resource.name(), why, System.nanoTime());
     return backoff.nextMillis();
   }
@@ -506,18 +508,18 @@ public final class Reflector<T> implements Runnable {
   private long failed(ApiRefusedException refusal) {
     String why = ApiConnection.reason(refusal);
     if (refusal.isFinal() && !closed) {
-      record.lose(why);
+      record.lose(why, /* byServer= */ true);
       health.refused(resource.name(), why, System.nanoTime());
       return backoff.nextMillis();
     }
-    return failed(why);
+    return failed(why, refusal.isClientError());
   }
 
-  private long failed(String why) {
+  private long failed(String why, boolean byServer) {
     if (closed) {
       return 0;
     }
-    record.lose(why);
+    record.lose(why, byServer);
     health.lost(resource.name(), why, System.nanoTime());
     return backoff.nextMillis();
   }

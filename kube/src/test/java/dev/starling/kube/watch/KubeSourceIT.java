@@ -196,6 +196,7 @@ class KubeSourceIT {
     await().until(() -> server.watching(SERVICES) == 1);
 
     assertThat(source.status().kinds().getFirst().lastError()).isEqualTo("500 no idea");
+    assertThat(source.status().kinds().getFirst().answered()).isFalse();
     assertThat(source.status().connected()).isTrue();
     assertThat(server.requests(SERVICES + "?" + FakeApi.LIST)).hasSize(1);
     settles(1);
@@ -251,6 +252,7 @@ class KubeSourceIT {
     await().until(() -> server.requests(SERVICES + "?" + FakeApi.LIST).size() > 3);
     settles(1);
     assertThat(source.status().kinds().getFirst().lastError()).contains("none of the 2");
+    assertThat(source.status().kinds().getFirst().answered()).isTrue();
 
     assertThat(snapshot(1).services()).isEmpty();
   }

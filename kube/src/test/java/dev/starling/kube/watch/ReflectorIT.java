@@ -129,6 +129,7 @@ class ReflectorIT {
     server.answer(PATH, FakeApi.refusal(403, 0));
     server.end(PATH);
     await().until(() -> states.getLast() == KindStatus.State.LOST);
+    assertThat(reflector.status().answered()).isTrue();
     server.answer(PATH, null);
     await().until(() -> states.getLast() == KindStatus.State.WATCHING);
   }

@@ -54,7 +54,8 @@ public final class KubernetesReport {
         kind.leftOut(),
         kind.lists(),
         kind.watches(),
-        Objects.requireNonNullElse(kind.lastError(), ""));
+        Objects.requireNonNullElse(kind.lastError(), ""),
+        kind.answered());
   }
 
   private static KubernetesStatus.Writes writes(WriterStatus writes) {

@@ -52,7 +52,7 @@ class MetricsSurfaceTest {
     var kubernetes =
         new KubernetesStatus(
             true,
-            List.of(new KubernetesStatus.Kind("x", "watching", "", 1, 1, 1, 1, 1, "")),
+            List.of(new KubernetesStatus.Kind("x", "watching", "", 1, 1, 1, 1, 1, "", false)),
             List.of(new KubernetesStatus.NotAnnounced("", "x", "")),
             1,
             "",

@@ -156,7 +156,7 @@ public final class RedactedSettings {
   private boolean mayShow(Scalar scalar, Setting setting) {
     return faults.isEmpty()
         || isHarmless(scalar.text())
-        || List.of(setting.form().split(", | or ", -1)).contains(scalar.text())
+        || setting.choices().contains(scalar.text())
         || (FREE_TEXT.contains(setting.kind()) && isPlainWord(scalar));
   }
 

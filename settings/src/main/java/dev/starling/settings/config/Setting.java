@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param kind what its value looks like
  * @param defaultText the value if the file has none, as the file would spell it; null where {@code
  *     fallback} says more
- * @param fallback what holds if the file has none, in words; "required" if it must have one
+ * @param fallback what holds if the file has none, in words
+ * @param required whether the file must have it
  * @param min the least number, milliseconds, length in bytes or count
  * @param max the greatest of the same
  * @param live whether a changed file is applied without a restart
@@ -28,6 +29,7 @@ public record Setting(
     Kind kind,
     @Nullable String defaultText,
     String fallback,
+    boolean required,
     long min,
     long max,
     boolean live,
@@ -86,6 +88,16 @@ public record Setting(
     return kind == Kind.CHOICE ? alternatives(words) : kind.form;
   }
 
+  /** Returns the words that {@link #form} offers as values. */
+  List<String> choices() {
+    return switch (kind) {
+      case CHOICE -> words;
+      case REMOTE_AS -> List.of("internal", "external");
+      case FLAG, BFD, FLAG_OR_SECTION -> List.of("true", "false");
+      default -> List.of();
+    };
+  }
+
   /** Returns a text such as "a, b or c". */
   public static String alternatives(List<String> words) {
     String others = String.join(", ", words.subList(0, words.size() - 1));
@@ -93,12 +105,8 @@ public record Setting(
   }
 
   Setting withWording(String fallback, String doc) {
-    return new Setting(key, kind, defaultText, fallback, min, max, live, words, variable, doc);
-  }
-
-  /** Whether the file must have it. */
-  public boolean required() {
-    return fallback.equals("required");
+    return new Setting(
+        key, kind, defaultText, fallback, required, min, max, live, words, variable, doc);
   }
 
   /** The last part of {@link #key}: what the file calls it. */

@@ -51,6 +51,7 @@ public final class SettingsTable {
     private final long max;
     private @Nullable String defaultText;
     private String fallback = "none";
+    private boolean required;
     private boolean live = true;
     private List<String> words = List.of();
     private @Nullable String variable;
@@ -92,6 +93,7 @@ public final class SettingsTable {
     }
 
     public Row required() {
+      required = true;
       return otherwise("required");
     }
 
@@ -103,7 +105,9 @@ public final class SettingsTable {
 
     /** Adds the row to the table, with its description for the manual. */
     public Setting doc(String doc) {
-      rows.add(new Setting(key, kind, defaultText, fallback, min, max, live, words, variable, doc));
+      rows.add(
+          new Setting(
+              key, kind, defaultText, fallback, required, min, max, live, words, variable, doc));
       return rows.getLast();
     }
   }

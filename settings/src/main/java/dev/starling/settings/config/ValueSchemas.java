@@ -78,7 +78,7 @@ final class ValueSchemas {
   /** The words that the setting's reader takes in the place of its form. */
   private static Collection<String> words(Setting setting) {
     if (setting.kind() == Kind.REMOTE_AS) {
-      return choices(setting).stream().skip(1).toList();
+      return setting.choices();
     }
     return switch (setting.name()) {
       case "drain", "stallGrace", "restartGrace" -> Value.OFF;
@@ -88,10 +88,6 @@ final class ValueSchemas {
       case "source" -> setting.key().startsWith("bgp.") ? List.of("bind") : List.of();
       default -> setting.equals(Settings.HTTP_ADDRESS) ? List.of("localhost") : setting.words();
     };
-  }
-
-  private static List<String> choices(Setting setting) {
-    return List.of(setting.form().split(", | or ", -1));
   }
 
   private static Map<String, Object> text(Setting setting, String form) {

@@ -5,6 +5,7 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.announce.address.AddressMode;
+import dev.starling.core.cluster.DrainState;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
@@ -89,7 +90,8 @@ public final class FilePlan {
                 .map(ServiceSettings::name)
                 .collect(Collectors.toSet()),
             Set.of());
-    var plan = new Plan(expected, services, config.drain() ? "drain: true" : "", config.voteOnly());
+    var plan =
+        new Plan(expected, services, config.drain() ? DrainState.SETTING : "", config.voteOnly());
     return new Event.PlanChanged(
         plan,
         policy,

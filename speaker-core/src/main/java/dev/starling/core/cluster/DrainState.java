@@ -23,6 +23,12 @@ public final class DrainState {
   /** The reason of a speaker that drains because a member's release may elect by other rules. */
   public static final String MEMBER_TOO_OLD = "a member is too old";
 
+  /** The reason of a speaker that drains because it stops. */
+  public static final String STOPPING = "told to end";
+
+  /** The reason of a speaker whose settings ask for the drain. */
+  public static final String SETTING = "drain: true";
+
   /**
    * How long a drained speaker stays in the group, so that a peer that will be alone can probe its
    * witness first.
@@ -62,7 +68,7 @@ public final class DrainState {
 
   /** Sets the configuration's reason for a drain, which is empty if it wants none. */
   public void update(String wanted, long nowNanos) {
-    String next = leaving ? "told to end" : wanted;
+    String next = leaving ? STOPPING : wanted;
     if (!next.isEmpty() && reason.isEmpty()) {
       beganNanos = nowNanos;
       drained = false;

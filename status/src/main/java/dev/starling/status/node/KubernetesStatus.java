@@ -62,7 +62,8 @@ public record KubernetesStatus(
       @JsonField.Ignore long leftOutNow,
       long lists,
       long watches,
-      String lastError) {
+      String lastError,
+      @JsonField.Ignore boolean answered) {
 
     public boolean isWatched() {
       return state.equals("watching");
@@ -70,8 +71,7 @@ public record KubernetesStatus(
 
     /** Whether the server responds, with a refusal or with something unlikely. */
     boolean isAnsweredBadly() {
-      return state.equals("lost")
-          && lastError.matches("(4\\d\\d|the API server (is back|lists none|does not know)) .*");
+      return state.equals("lost") && answered;
     }
   }
 

@@ -6,6 +6,7 @@ import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Needs;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,10 +17,6 @@ import java.util.stream.Stream;
 /** Compares the capabilities of a process with what the settings need. */
 public final class CapabilityCheck {
   private static final String DROP_IN = "/etc/systemd/system/starling.service.d";
-
-  /** Failover works without the capabilities that only these need. */
-  private static final Set<String> OPTIONAL =
-      Set.of("the setting realtime", "the setting connections", "the setting ping");
 
   private CapabilityCheck() {}
 
@@ -42,7 +39,9 @@ public final class CapabilityCheck {
 
   /** Returns one finding for all capabilities that are missing. */
   public static List<Finding> judge(SpeakerSettings config, Privileges process) {
-    Map<Capability, String> needed = needed(config, process);
+    Map<Capability, String> essential = essential(config);
+    Map<Capability, String> needed = new TreeMap<>(optional(config, process));
+    needed.putAll(essential);
     Map<Capability, String> missing = new TreeMap<>(needed);
     missing.keySet().removeIf(each -> each.isIn(process.effective()));
     String who = process.speaker() ? "The speaker" : "This process";
@@ -71,7 +70,7 @@ public final class CapabilityCheck {
       remedy += " If this unprivileged container drops it, change lxc.cap.drop on the hypervisor.";
     }
     Finding finding =
-        OPTIONAL.containsAll(missing.values())
+        Collections.disjoint(missing.keySet(), essential.keySet())
             ? Topic.CAPABILITIES.warning(lacks, remedy)
             : Topic.CAPABILITIES.failure(lacks, remedy);
     return List.of(process.unit() ? finding.fixedBy(dropIn(needed, process.root())) : finding);
@@ -114,7 +113,8 @@ public final class CapabilityCheck {
         .collect(Collectors.joining(separator));
   }
 
-  private static Map<Capability, String> needed(SpeakerSettings config, Privileges process) {
+  /** Returns the capabilities without which a service fails, each with its purpose. */
+  private static Map<Capability, String> essential(SpeakerSettings config) {
     Map<Capability, String> needed = new TreeMap<>();
     if (config.kubernetes() == null && !config.frr().external()) {
       Set<Daemon> daemons = Needs.of(config.router(), "");
@@ -142,6 +142,12 @@ public final class CapabilityCheck {
     if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
       needed.put(Capability.NET_RAW, "ARP and NDP");
     }
+    return needed;
+  }
+
+  /** Returns the capabilities of the settings that failover works without. */
+  private static Map<Capability, String> optional(SpeakerSettings config, Privileges process) {
+    Map<Capability, String> needed = new TreeMap<>();
     if (ConnectionCheck.applies(config)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting connections");
     }

@@ -103,7 +103,8 @@ class SnapshotFallbackTest {
       State state = (State) all.get(i);
       String error = (String) all.get(i + 1);
       kinds.add(
-          new KindStatus("k" + i, state == null ? State.LOST : state, 0, 0, 0, 0, 0, 0, error));
+          new KindStatus(
+              "k" + i, state == null ? State.LOST : state, 0, 0, 0, 0, 0, 0, error, false));
     }
     return new KubeStatus(false, 0, kinds, new TreeMap<>());
   }

@@ -115,9 +115,19 @@ public final class NodeSamples {
           true,
           3,
           List.of(
-              new KindStatus("services", KindStatus.State.WATCHING, 500, 11, 9, 1_000, 1, 2, null),
               new KindStatus(
-                  "bgpadvertisements", KindStatus.State.LOST, 4, 0, 0, 2_500, 5, 6, "timeout")),
+                  "services", KindStatus.State.WATCHING, 500, 11, 9, 1_000, 1, 2, null, false),
+              new KindStatus(
+                  "bgpadvertisements",
+                  KindStatus.State.LOST,
+                  4,
+                  0,
+                  0,
+                  2_500,
+                  5,
+                  6,
+                  "timeout",
+                  false)),
           new TreeMap<>(Map.of("watch", 7L, "list", 6L)));
 
   @SuppressWarnings("NullAway") // It misses the annotation of the last parameter.

@@ -205,7 +205,8 @@ class SpeakerHealthTest {
   @Test
   void aSpeakerThatKnowsNothingOfItsClusterSaysWhatIsWrong() {
     var kind =
-        new KindStatus("pods", KindStatus.State.STARTING, 0, 0, 0, 0, 0, 0, "connection refused");
+        new KindStatus(
+            "pods", KindStatus.State.STARTING, 0, 0, 0, 0, 0, 0, "connection refused", false);
     report =
         KubernetesReport.of(
             new KubeStatus(false, 0, List.of(kind), Collections.emptySortedMap()),

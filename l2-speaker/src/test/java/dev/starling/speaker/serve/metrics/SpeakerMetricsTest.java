@@ -303,8 +303,8 @@ class SpeakerMetricsTest {
     return new KubernetesStatus(
         true,
         List.of(
-            new KubernetesStatus.Kind("services", "watching", "", 500, 0, 0, 1, 1, ""),
-            new KubernetesStatus.Kind("endpointslices", "lost", "", 4, 11, 9, 1, 1, "")),
+            new KubernetesStatus.Kind("services", "watching", "", 500, 0, 0, 1, 1, "", false),
+            new KubernetesStatus.Kind("endpointslices", "lost", "", 4, 11, 9, 1, 1, "", false)),
         Collections.nCopies(
             notAnnounced, new KubernetesStatus.NotAnnounced("app/a", "ipNotAllowed", "")),
         notAnnounced,
