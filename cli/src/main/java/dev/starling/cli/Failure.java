@@ -1,7 +1,7 @@
 package dev.starling.cli;
 
 /** Ends a command with exit code 1; the message is one line: what failed, and what to do. */
-public final class Failure extends RuntimeException {
+public class Failure extends RuntimeException {
   public Failure(String message) {
     super(message);
   }

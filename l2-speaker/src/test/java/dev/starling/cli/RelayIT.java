@@ -137,7 +137,7 @@ class RelayIT {
     String query = "line=status+-o+nagios&settings=";
     assertThat(reply(query + "/s.yaml").code()).isEqualTo(200);
     assertThat(reply(query + "/other.yaml").code()).isEqualTo(400);
-    config = new NodeStatus.Config("/s.yaml", "", /* good= */ false, List.of());
+    config = new NodeStatus.Config("/s.yaml", "", /* good= */ false, List.of(), null);
     assertThat(reply(query + "/s.yaml").code()).isEqualTo(400);
     config = new NodeStatus.Config("s.yaml", "", List.of());
     assertThat(reply(query + "s.yaml").code()).as("relative to another folder").isEqualTo(400);

@@ -21,6 +21,7 @@ import dev.starling.settings.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -255,7 +256,7 @@ public final class CheckCommand implements Command {
           + ": "
           + SettingsFiles.reason(e)
           + "; "
-          + SettingsFiles.keyAdvice(SettingsFiles.reason(e));
+          + SettingsFiles.keyAdvice(e instanceof NoSuchFileException);
     }
   }
 

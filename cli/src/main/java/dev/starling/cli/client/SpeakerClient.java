@@ -3,6 +3,7 @@ package dev.starling.cli.client;
 import dev.starling.cli.Failure;
 import dev.starling.cli.status.Table;
 import dev.starling.status.json.Json;
+import dev.starling.status.node.HttpHeaders;
 import dev.starling.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +43,13 @@ public final class SpeakerClient {
   public static final class Refused extends RuntimeException {
     private Refused(String message) {
       super(message);
+    }
+  }
+
+  /** Nothing listens at any of the addresses. */
+  public static final class Absent extends Failure {
+    private Absent(String address) {
+      super("no speaker at " + address + "; start one, or give --address HOST:PORT");
     }
   }
 
@@ -122,8 +130,7 @@ public final class SpeakerClient {
       }
     }
     absent = true;
-    throw new Failure(
-        "no speaker at " + addresses.getFirst() + "; start one, or give --address HOST:PORT");
+    throw new Absent(addresses.getFirst());
   }
 
   /** Reads a body that {@link #get} has returned. */
@@ -162,15 +169,17 @@ public final class SpeakerClient {
       return null;
     }
     try (InputStream in = connection.getErrorStream()) {
-      throw refusal(address, code, in == null ? new byte[0] : in.readNBytes(CAUSE_BYTES));
+      boolean waiting = connection.getHeaderField(HttpHeaders.WAITING) != null;
+      throw refusal(address, code, waiting, in == null ? new byte[0] : in.readNBytes(CAUSE_BYTES));
     }
   }
 
-  private static RuntimeException refusal(String address, int code, byte[] body)
+  private static RuntimeException refusal(String address, int code, boolean waiting, byte[] body)
       throws IOException {
     String text = new String(body, StandardCharsets.UTF_8).strip().replaceAll("\\p{Cntrl}", " ");
     // A speaker without a key has no state yet, and answers with the cause.
-    if (text.startsWith("waiting for a key: ")) {
+    // For 0.5 members: they send no header, so only the words tell.
+    if (waiting || text.startsWith("waiting for a key: ")) {
       return new Failure("the speaker is " + text);
     }
     if (text.startsWith("{\"error\":")) {

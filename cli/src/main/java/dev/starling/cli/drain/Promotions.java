@@ -62,11 +62,12 @@ record Promotions(ClusterStatus cluster) {
     return found;
   }
 
-  /*
-   * A problem has no field for its service. One that names only other services must not fail the
-   * move of this one. One that names none counts, because it may be the cause.
-   */
   private boolean concerns(Problem problem, String service) {
+    if (!problem.service().isEmpty()) {
+      return problem.service().equals(service);
+    }
+    // For 0.5 members: only the message names the service. A problem that names only other services
+    // must not fail the move of this one. One that names none counts, because it may be the cause.
     return names(problem, service)
         || cluster.primaries().stream().noneMatch(other -> names(problem, other.service()));
   }

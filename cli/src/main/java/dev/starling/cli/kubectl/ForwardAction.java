@@ -3,6 +3,7 @@ package dev.starling.cli.kubectl;
 import dev.starling.cli.Command;
 import dev.starling.cli.Console;
 import dev.starling.cli.Failure;
+import dev.starling.cli.client.SpeakerClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -42,9 +43,9 @@ record ForwardAction(Command command) implements ClusterCommand.Action {
     } catch (Failure e) {
       String speaker = "the speaker on " + tunnel.node();
       throw new Failure(
-          String.valueOf(e.getMessage())
-              .replaceFirst("^no speaker at .*", "lost the connection to " + tunnel.address())
-              .replace(tunnel.address(), speaker));
+          e instanceof SpeakerClient.Absent
+              ? "lost the connection to " + speaker
+              : String.valueOf(e.getMessage()).replace(tunnel.address(), speaker));
     }
   }
 }

@@ -179,6 +179,18 @@ class PrimaryCommandsTest {
   }
 
   @Test
+  void theServiceOfAProblemCountsWhateverItsMessageNames() {
+    Problem other = ProblemCode.PROMOTION_FAILED.of("onClaim fails on db.", "").withService("db-2");
+    Problem own = ProblemCode.PROMOTION_FAILED.of("onClaim fails on db-2.", "").withService("db");
+    n1.problems = List.of(other, own);
+
+    assertThat(
+            new Promotions(client().get("/api/cluster", ClusterStatus.class))
+                .troubles("db", ProblemCode.PROMOTION_FAILED))
+        .containsExactly(new Promotions.Trouble("n1", own));
+  }
+
+  @Test
   void aMoveThatDoesNotComeEndsAtTheTimeout() {
     assertThat(move("db", "n2", false, Duration.ZERO, () -> {})).isEqualTo(3);
 

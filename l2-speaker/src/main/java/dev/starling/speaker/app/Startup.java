@@ -89,7 +89,8 @@ final class Startup {
     if (backup != null) {
       source.backUpTo(backup);
     }
-    if (source.poll(true) instanceof FileSource.Outcome.Refused(var faults, boolean unreadable)) {
+    if (source.poll(true)
+        instanceof FileSource.Outcome.Refused(var faults, boolean unreadable, _)) {
       return new Attempt(
           source,
           faults.stream().map(it -> it.reveal()).toList(),

@@ -142,7 +142,9 @@ public final class ConfigReloader implements AutoCloseable {
       case FileSource.Outcome.Applied applied -> apply(applied);
       case FileSource.Outcome.Rekeyed rekeyed -> applyKeyFile(rekeyed.keys());
       case FileSource.Outcome.Refused refused -> {
-        status = new NodeStatus.Config(source.name(), loaded, refused.faults());
+        status =
+            new NodeStatus.Config(
+                source.name(), loaded, /* good= */ false, refused.faults(), refused.first());
         targets.refused.run();
         // Meaning (settings 1): The changed settings, or a file that they name, have the listed
         // faults. The speaker runs on with the previous settings, so clients are not affected.

@@ -106,11 +106,9 @@ public final class SettingsFiles {
     return e.getInput() + ": not a path in this locale; use ASCII, or set LANG=C.UTF-8";
   }
 
-  /**
-   * Advises on a key file that is unreadable for this {@link #reason}. A new key splits a cluster.
-   */
-  public static String keyAdvice(String reason) {
-    return reason.equals(reason(new NoSuchFileException("")))
+  /** Advises on a key file that is missing, or else unreadable. A new key splits a cluster. */
+  public static String keyAdvice(boolean missing) {
+    return missing
         ? "copy a peer's key there, or make the first with 'starling keygen'"
         : "make it a file that belongs to the speaker's user";
   }

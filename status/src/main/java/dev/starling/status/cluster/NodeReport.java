@@ -7,6 +7,7 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.AssignmentStatus;
+import dev.starling.status.node.FirstFault;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,10 +115,12 @@ public record NodeReport(
   /**
    * The faults of a refused change, and the values that tools need, by the setting's name.
    *
+   * @param firstFault null without faults, and from release 0.5
    * @param failbacks by service with a primary: its failback setting, unless that is never
    */
   public record Settings(
       List<String> faults,
+      @JsonField.OmitNull @Nullable FirstFault firstFault,
       Map<String, String> values,
       @JsonField.OmitEmpty Map<String, String> failbacks) {
     /** Every speaker on Kubernetes reports this setting, and no other speaker does. */

@@ -88,6 +88,7 @@ public final class NodeReporter {
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
         new NodeReport.Settings(
             first(status.config().faults(), _ -> false, it -> cut(it.toString())),
+            status.config().firstFault(),
             settings,
             limited(failbacks)),
         first(status.links(), NodeStatus.Link::usable, NodeReporter::link),
@@ -277,7 +278,8 @@ public final class NodeReporter {
             .toList(),
         each -> !leading.contains(each),
         each ->
-            new Problem(each.cause(), cut(each.peer()), cut(each.message()), cut(each.remedy())));
+            new Problem(each.cause(), cut(each.peer()), cut(each.message()), cut(each.remedy()))
+                .withService(each.service()));
   }
 
   /** Converts the first items, and those that are {@code fine} only if there is room. */

@@ -193,9 +193,14 @@ public record NodeStatus(
   public record Phase(String name, double millis) {}
 
   /** The settings in force, and the {@code faults} for which a later change is refused. */
-  public record Config(String file, String loadedAt, boolean good, List<PrivateText> faults) {
+  public record Config(
+      String file,
+      String loadedAt,
+      boolean good,
+      List<PrivateText> faults,
+      @JsonField.Ignore @Nullable FirstFault firstFault) {
     public Config(String file, String loadedAt, List<PrivateText> faults) {
-      this(file, loadedAt, faults.isEmpty(), List.copyOf(faults));
+      this(file, loadedAt, faults.isEmpty(), List.copyOf(faults), /* firstFault= */ null);
     }
   }
 }

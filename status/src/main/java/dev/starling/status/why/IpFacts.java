@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param election null for an IP that has none
  * @param check the service's first failing health check, with its error
+ * @param checkName the name of that check
  * @param drains the answer to a peer has only the node's own
  * @param damping the failback delays that apply to the IP; likewise
  * @param conflict the MAC address of another machine that uses the IP; only the owner knows it
@@ -25,6 +26,7 @@ public record IpFacts(
     @JsonField.Inline @Nullable Election election,
     @JsonField.OmitNull @Nullable Route route,
     @Nullable String check,
+    @JsonField.OmitNull @Nullable String checkName,
     @JsonField.OmitEmpty List<ConnectionsStatus.Drain> drains,
     @JsonField.OmitEmpty List<NodeStatus.Damping> damping,
     @JsonField.OmitNull @Nullable String conflict,

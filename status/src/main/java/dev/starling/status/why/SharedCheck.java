@@ -3,6 +3,8 @@ package dev.starling.status.why;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Recognises a health check that fails on every node, and so is no single node's fault. */
@@ -11,18 +13,14 @@ final class SharedCheck {
 
   /** Returns the reason if one check fails on all of several nodes that serve the IP, or null. */
   static @Nullable Reason failure(Map<String, IpFacts> facts) {
-    List<String> checks =
-        facts.values().stream()
-            .filter(SharedCheck::isListed)
-            .map(it -> Objects.requireNonNullElse(it.check(), ""))
-            .toList();
-    if (checks.size() < 2
-        || checks.contains("")
-        || checks.stream().map(SharedCheck::withoutError).distinct().count() > 1) {
+    List<IpFacts> nodes = facts.values().stream().filter(SharedCheck::isListed).toList();
+    Set<String> names = nodes.stream().map(SharedCheck::nameOfCheck).collect(Collectors.toSet());
+    if (nodes.size() < 2 || names.size() > 1 || names.contains("")) {
       return null;
     }
     return new Reason(
-        "a health check fails everywhere" + Prose.aside(checks.getFirst()),
+        "a health check fails everywhere"
+            + Prose.aside(Objects.requireNonNullElse(nodes.getFirst().check(), "")),
         "Look for a cause that the nodes share, such as a server that they all need, or a mistake"
             + " in the check.");
   }
@@ -34,8 +32,12 @@ final class SharedCheck {
         && (route == null || !route.withheld().equals("nodeNotListed"));
   }
 
-  /** The error may name the node's own address. */
-  private static String withoutError(String check) {
-    return check.split(": ", 2)[0];
+  /** Returns an empty text if no check fails. The errors may differ, so only the names count. */
+  private static String nameOfCheck(IpFacts facts) {
+    if (facts.checkName() != null) {
+      return facts.checkName();
+    }
+    // For 0.5 members: they send only the text "check NAME: ERROR".
+    return facts.check() == null ? "" : facts.check().replaceFirst("^check ", "").split(": ", 2)[0];
   }
 }

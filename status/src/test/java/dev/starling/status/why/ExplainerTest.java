@@ -162,6 +162,20 @@ class ExplainerTest {
   }
 
   @Test
+  void checksAreComparedByTheirNamesAlsoWithThoseOfTheLastRelease() throws IOException {
+    String node = "{'check':'%s','checkName':%s,'route':{'delivered':true}}";
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put("n1", read(node.formatted("other words", "'db'"), IpFacts.class));
+    facts.put("n2", read(node.formatted("check db: b", "null"), IpFacts.class));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL).sentences())
+        .anyMatch(sentence -> sentence.contains("fails everywhere"));
+
+    facts.put("n2", read(node.formatted("other words", "'disk'"), IpFacts.class));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL).sentences())
+        .noneMatch(sentence -> sentence.contains("fails everywhere"));
+  }
+
+  @Test
   void aCheckThatFailsEverywhereIsNamedAlthoughAllRoutesStay() throws IOException {
     IpFacts sick = read("{'check':'check db: a','route':{'delivered':true}}", IpFacts.class);
     var facts = new TreeMap<>(Map.of("n1", sick, "n2", sick));

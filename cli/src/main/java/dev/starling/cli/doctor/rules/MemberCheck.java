@@ -6,6 +6,8 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.Fault;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.Drain;
+import dev.starling.status.cluster.NodeReport;
+import dev.starling.status.node.FirstFault;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -118,20 +120,20 @@ public final class MemberCheck {
   }
 
   private void faults(ClusterStatus.Node node, List<Fault> shown) {
-    List<String> faults = node.reported().settings().faults();
-    if (!faults.isEmpty() && shown.stream().noneMatch(own -> isSame(own, faults.getFirst()))) {
+    NodeReport.Settings settings = node.reported().settings();
+    List<String> faults = settings.faults();
+    if (!faults.isEmpty() && shown.stream().noneMatch(own -> isFirst(own, settings))) {
       String name = node.name();
       results.add(
           Topic.SETTINGS.failure(
-              name + " has refused its changed settings file: " + faults.getFirst(),
-              remedy(node, faults.getFirst())));
+              name + " has refused its changed settings file: " + faults.getFirst(), remedy(node)));
       reported.add(List.of(Topic.SETTINGS, name));
     }
   }
 
-  private String remedy(ClusterStatus.Node node, String fault) {
-    // A fault is only text on the wire, and 'starling check' accepts such a file.
-    if (fault.contains("this change needs a restart")) {
+  private String remedy(ClusterStatus.Node node) {
+    // 'starling check' accepts a file whose change only needs a restart.
+    if (needsRestart(node.reported().settings())) {
       return "Restart the speaker of " + node.name() + ", or undo the change.";
     }
     return (view.isOnKubernetes()
@@ -140,9 +142,21 @@ public final class MemberCheck {
         + "; 'starling check' lists every fault.";
   }
 
+  private static boolean needsRestart(NodeReport.Settings reported) {
+    FirstFault first = reported.firstFault();
+    // For 0.5 members: they report a fault only as text.
+    return first != null
+        ? first.needsRestart()
+        : reported.faults().getFirst().contains("this change needs a restart");
+  }
+
   /** The speaker may spell the file's name differently, and reports only the position. */
-  private static boolean isSame(Fault fault, String reported) {
-    return reported.contains(":" + fault.line() + ":" + fault.column() + ": ");
+  private static boolean isFirst(Fault fault, NodeReport.Settings reported) {
+    FirstFault first = reported.firstFault();
+    // For 0.5 members: they report a fault only as text.
+    return first != null
+        ? first.equals(FirstFault.at(fault.line(), fault.column()))
+        : reported.faults().getFirst().contains(":" + fault.line() + ":" + fault.column() + ": ");
   }
 
   private void peer(ClusterStatus.Node node) {

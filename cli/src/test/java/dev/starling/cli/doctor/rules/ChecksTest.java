@@ -13,6 +13,7 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.settings.Configs;
+import dev.starling.settings.config.Fault;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.DrainCheck;
 import dev.starling.status.cluster.IpPage;
@@ -258,6 +259,29 @@ class ChecksTest {
         .filteredOn(Finding::isBad)
         .extracting(Finding::remedy)
         .containsExactly("Restart the speaker of n1, or undo the change.");
+  }
+
+  @Test
+  void aRefusedFileIsJudgedByItsFirstFaultAndNotByItsWords() throws IOException {
+    String node =
+        """
+        {'name':'n1','self':true,'state':'ACTIVE',
+         'report':{'settings':{'faults':['%s'],'firstFault':%s}}}
+        """;
+    SpeakerView restart = view(node.formatted("other words", "{'needsRestart':true}"));
+    SpeakerView faulty =
+        view(node.formatted("this change needs a restart", "{'line':3,'column':7}"));
+
+    assertThat(MemberCheck.judge(restart, true, List.of()))
+        .filteredOn(Finding::isBad)
+        .extracting(Finding::remedy)
+        .containsExactly("Restart the speaker of n1, or undo the change.");
+    assertThat(MemberCheck.judge(faulty, true, List.of()))
+        .filteredOn(Finding::isBad)
+        .extracting(Finding::remedy)
+        .containsExactly("Correct the file; 'starling check' lists every fault.");
+    assertThat(MemberCheck.judge(faulty, true, List.of(new Fault(3, 7, "port", "is bad", ""))))
+        .noneMatch(Finding::isBad);
   }
 
   @Test

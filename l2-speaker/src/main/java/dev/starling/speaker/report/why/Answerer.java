@@ -148,12 +148,14 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     boolean receives = (status != null && status.owned()) || (route != null && route.delivered());
     var question =
         new IpQuestion(ip, node, status, outcome, receives, whole, Math.min(ipCount, IPS_MAX));
+    Optional<ApplicationStatus.Check> check = failedCheck(service);
     return new IpFacts(
         text,
         service,
         status == null ? null : election(ip, status, whole),
         route,
-        failedCheck(service).orElse(null),
+        check.map(Answerer::describe).orElse(null),
+        check.map(it -> cut(it.name())).orElse(null),
         node.connections().drains().stream()
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
             .toList(),
@@ -284,17 +286,18 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         : Stream.concat(names.stream().limit(LIST_MAX), Stream.of(more + " more")).toList();
   }
 
-  private Optional<String> failedCheck(String service) {
+  private Optional<ApplicationStatus.Check> failedCheck(String service) {
     return node.applications().checks().stream()
         .filter(it -> it.service().equals(service))
         .filter(it -> it.isFailing() || it.role().equals(ApplicationStatus.REPLICA))
-        .findFirst()
-        .map(
-            it ->
-                cut(
-                    "check "
-                        + it.name()
-                        + ": "
-                        + (it.isFailing() ? it.lastError() : "it finds a replica")));
+        .findFirst();
+  }
+
+  private static String describe(ApplicationStatus.Check check) {
+    return cut(
+        "check "
+            + check.name()
+            + ": "
+            + (check.isFailing() ? check.lastError() : "it finds a replica"));
   }
 }

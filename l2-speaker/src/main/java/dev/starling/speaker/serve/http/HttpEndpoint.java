@@ -41,7 +41,6 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int CHUNKED = 0;
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String NO_PAGE = "no such page; / lists them\n";
-  private static final String WAITING_FOR_KEY = "waiting for a key";
   private static final String INDEX =
       """
       starling
@@ -349,8 +348,7 @@ public final class HttpEndpoint implements AutoCloseable {
           "/api/simulate",
           "/api/why",
           "/api/drain-check" ->
-          HttpReply.text(
-              503, WAITING_FOR_KEY + ": " + cause.message() + " Remedy: " + cause.remedy() + "\n");
+          HttpReply.waitingForKey(cause);
       case "/metrics" ->
           HttpReply.of(
               200,
@@ -373,6 +371,7 @@ public final class HttpEndpoint implements AutoCloseable {
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("Content-Security-Policy", PageFiles.POLICY);
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+    answer.headers().forEach(exchange.getResponseHeaders()::set);
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(answer.code(), -1);
       return;

@@ -1,6 +1,8 @@
 package dev.starling.speaker.serve.http;
 
+import dev.starling.core.step.problems.Problem;
 import dev.starling.status.json.Json;
+import dev.starling.status.node.HttpHeaders;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +13,7 @@ import java.util.Map;
  *
  * @param length in bytes; 0 for a body that is sent in chunks as it is made
  */
-public record HttpReply(int code, String type, int length, Body body) {
+public record HttpReply(int code, String type, int length, Body body, Map<String, String> headers) {
   static final String JSON = "application/json";
   private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -20,6 +22,18 @@ public record HttpReply(int code, String type, int length, Body body) {
   public interface Body {
     /** Writes the body and leaves {@code out} open. */
     void writeTo(OutputStream out) throws IOException;
+  }
+
+  public HttpReply(int code, String type, int length, Body body) {
+    this(code, type, length, body, Map.of());
+  }
+
+  /** Returns status 503 of a speaker that has no key yet, and so no state. */
+  static HttpReply waitingForKey(Problem cause) {
+    HttpReply text =
+        text(503, "waiting for a key: " + cause.message() + " Remedy: " + cause.remedy() + "\n");
+    return new HttpReply(
+        text.code, text.type, text.length, text.body, Map.of(HttpHeaders.WAITING, cause.cause()));
   }
 
   /** Returns status 200 with JSON that several responses may share. */

@@ -17,6 +17,7 @@ import dev.starling.settings.files.BackgroundWriter;
 import dev.starling.settings.host.ProgramAudit;
 import dev.starling.settings.host.SecretFile;
 import dev.starling.settings.host.SettingsFiles;
+import dev.starling.status.node.FirstFault;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -82,7 +83,8 @@ public final class FileSource {
      * @param faults all that is wrong, one line each, with file and line
      * @param unreadable whether a file could not be read at all
      */
-    record Refused(List<PrivateText> faults, boolean unreadable) implements Outcome {
+    record Refused(List<PrivateText> faults, boolean unreadable, FirstFault first)
+        implements Outcome {
       /** Copies the list. */
       public Refused {
         faults = List.copyOf(faults);
@@ -234,7 +236,7 @@ public final class FileSource {
 
   private void read(WatchedFile.Content content) {
     switch (content) {
-      case WatchedFile.Content.Unreadable(String why) ->
+      case WatchedFile.Content.Unreadable(String why, _) ->
           unreadable = name + ": cannot be read: " + why + "; give a YAML file";
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
@@ -279,8 +281,8 @@ public final class FileSource {
     }
     return switch (content) {
       case null -> false;
-      case WatchedFile.Content.Unreadable(String why) -> {
-        keyUnreadable = path + ": cannot be read: " + why + "; " + SettingsFiles.keyAdvice(why);
+      case WatchedFile.Content.Unreadable(String why, boolean missing) -> {
+        keyUnreadable = path + ": cannot be read: " + why + "; " + SettingsFiles.keyAdvice(missing);
         yield true;
       }
       case WatchedFile.Content.Bytes found -> {
@@ -309,7 +311,9 @@ public final class FileSource {
       boolean badStart = config == null && reading.config() == null;
       boolean noFile =
           unreadable != null || (keyUnreadable != null && !badStart) || passwords.isAnyUnreadable();
-      return told && !asked ? new Outcome.Unchanged() : new Outcome.Refused(found, noFile);
+      return told && !asked
+          ? new Outcome.Unchanged()
+          : new Outcome.Refused(found, noFile, firstFault());
     }
     leftOut = reading.leftOut().stream().map(FileSource::problemOf).toList();
     SpeakerSettings whole =
@@ -353,6 +357,16 @@ public final class FileSource {
     return fixed.isEmpty()
         ? List.of()
         : List.of(PrivateText.plain(name + ": " + String.join(", ", fixed) + ": " + remedy));
+  }
+
+  /** Describes the first of the {@link #settingsFaults}, which come before those of other files. */
+  private FirstFault firstFault() {
+    if (unreadable != null || unsafe != null || settingsFaults().isEmpty()) {
+      return FirstFault.ELSEWHERE;
+    }
+    return reading.config() == null
+        ? FirstFault.at(reading.faults().getFirst().line(), reading.faults().getFirst().column())
+        : FirstFault.NEEDS_RESTART;
   }
 
   private List<String> keyFaults() {

@@ -63,7 +63,7 @@ final class PasswordFiles {
         watched.computeIfAbsent(name, _ -> new WatchedFile(path, PasswordFile.BYTES_MAX, clock));
     return switch (file.look(asked)) {
       case null -> null;
-      case WatchedFile.Content.Unreadable(String why) -> PasswordFile.unreadable(name, why);
+      case WatchedFile.Content.Unreadable(String why, _) -> PasswordFile.unreadable(name, why);
       case WatchedFile.Content.Bytes found -> PasswordFile.of(name, found.bytes());
     };
   }

@@ -41,8 +41,7 @@ final class WatchedFile {
     default boolean isEmpty() {
       return switch (this) {
         case Bytes found -> found.bytes.length == 0;
-        case Unreadable(String why) ->
-            why.equals(SettingsFiles.reason(new NoSuchFileException("")));
+        case Unreadable unreadable -> unreadable.missing;
       };
     }
 
@@ -60,7 +59,7 @@ final class WatchedFile {
     }
 
     /** Why there are none, in few words. */
-    record Unreadable(String why) implements Content {}
+    record Unreadable(String why, boolean missing) implements Content {}
   }
 
   WatchedFile(Path path, int bytesMax, InstantSource clock) {
@@ -128,13 +127,13 @@ final class WatchedFile {
     try (InputStream in = Files.newInputStream(path)) {
       return new Content.Bytes(in.readNBytes(bytesMax + 1));
     } catch (IOException e) {
-      return new Content.Unreadable(SettingsFiles.reason(e));
+      return new Content.Unreadable(SettingsFiles.reason(e), e instanceof NoSuchFileException);
     }
   }
 
   private static String digest(Content content) {
     return switch (content) {
-      case Content.Unreadable(String why) -> "unreadable: " + why;
+      case Content.Unreadable(String why, _) -> "unreadable: " + why;
       case Content.Bytes found -> sha256(found.bytes());
     };
   }

@@ -98,7 +98,7 @@ public final class FirstKey {
   }
 
   private List<KeyText> poll() {
-    if (source.poll(false) instanceof FileSource.Outcome.Refused(var faults, _)) {
+    if (source.poll(false) instanceof FileSource.Outcome.Refused(var faults, _, _)) {
       List<String> texts = faults.stream().map(it -> it.reveal()).toList();
       // Meaning (settings): The settings or the key file have changed while the speaker waits for
       // its first key, and have the listed faults. The speaker ignores the change.

@@ -72,6 +72,7 @@ class StatusPageIT {
       assertThat(read(send(waiting, "/", HTML))).contains("<title>Starling</title>");
       // The page looks for these words.
       assertThat(read(send(waiting, "/api/cluster")))
+          .containsIgnoringCase("\r\nStarling-Waiting: noKey\r\n")
           .endsWith("\r\nwaiting for a key: The Secret is empty. Remedy: Fill it.\n");
     }
   }

@@ -8,6 +8,7 @@ import dev.starling.core.health.PrivateText;
 import dev.starling.membership.KeyFile;
 import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.source.file.FileSource.Outcome;
+import dev.starling.status.node.FirstFault;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -302,6 +303,9 @@ class FileSourceTest {
                   .map(PrivateText::reveal)
                   .allSatisfy(f -> assertThat(f).startsWith(file + ":"));
               assertThat(refused.unreadable()).isFalse();
+              assertThat(refused.first().needsRestart()).isFalse();
+              assertThat(refused.faults().getFirst().reveal())
+                  .startsWith(file + ":" + refused.first().line() + ":" + refused.first().column());
             });
     assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
     assertThat(source.poll(true)).as("asked").isInstanceOf(Outcome.Refused.class);
@@ -323,7 +327,9 @@ class FileSourceTest {
                     .map(PrivateText::reveal)
                     .singleElement()
                     .asString()
-                    .contains("node, port"));
+                    .contains("node, port"))
+        .extracting(outcome -> ((Outcome.Refused) outcome).first())
+        .isEqualTo(FirstFault.NEEDS_RESTART);
   }
 
   @Test

@@ -120,14 +120,14 @@ final class ReplicaFindings {
     }
     if (state.commands().undemoted() && state.role().mayWrite()) {
       if (state.role() != Role.PRIMARY) {
-        found.add(demotionFailed(name));
+        found.add(demotionFailed(name).withService(name));
       } else if (!recordCondition("resumed " + name, RESUMED_NANOS, nowNanos)) {
-        found.add(resumedAfterFailedDemotion(name));
+        found.add(resumedAfterFailedDemotion(name).withService(name));
       }
     }
     boolean gaveUp = state.commands().hasGivenUp() && !state.role().leads() && !served;
     if ((state.role() == Role.PROMOTING && state.commands().failures() > 0) || gaveUp) {
-      found.add(promotionFailed(name));
+      found.add(promotionFailed(name).withService(name));
     }
     if (!unfit.isEmpty() && served && recordCondition("unfit " + name, PATIENCE_NANOS, nowNanos)) {
       found.add(standbyUnfit(replica, name, unfit));
@@ -136,7 +136,7 @@ final class ReplicaFindings {
       Problem blocked = blocks.of(replica, name, unfit);
       if (recordCondition("blocked " + name, facts.time().delayNanos() + MARGIN_NANOS, nowNanos)
           && blocked != null) {
-        found.add(blocked);
+        found.add(blocked.withService(name));
       }
     }
   }

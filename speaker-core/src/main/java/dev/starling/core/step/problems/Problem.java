@@ -11,13 +11,15 @@ import java.util.List;
  * @param message one sentence that says what is wrong; it should not contain a running age
  * @param remedy one sentence that says what the operator should do
  * @param ips the first 16 service IPs that are affected, if the source knows them
+ * @param service the service whose promotion or demotion is in trouble; otherwise empty
  */
 public record Problem(
     String cause,
     String peer,
     String message,
     String remedy,
-    @JsonField.OmitEmpty List<String> ips) {
+    @JsonField.OmitEmpty List<String> ips,
+    @JsonField.OmitEmpty String service) {
   private static final int IPS_MAX = 16;
 
   public Problem {
@@ -26,6 +28,14 @@ public record Problem(
 
   public Problem(String cause, String peer, String message, String remedy) {
     this(cause, peer, message, remedy, List.of());
+  }
+
+  public Problem(String cause, String peer, String message, String remedy, List<String> ips) {
+    this(cause, peer, message, remedy, ips, "");
+  }
+
+  public Problem withService(String name) {
+    return new Problem(cause, peer, message, remedy, ips, name);
   }
 
   /** Whether this is a problem of that kind. {@code ProblemCatalog} finds the kind of any. */
