@@ -1,5 +1,6 @@
 package dev.starling.cli.drain;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.status.cluster.ClusterStatus;
@@ -55,17 +56,18 @@ record Promotions(ClusterStatus cluster) {
     for (ClusterStatus.Node node : cluster.nodes()) {
       node.reported()
           .obstacles()
-          .filter(it -> List.of(codes).contains(it.code()) && concerns(it, service))
+          .filter(it -> List.of(codes).contains(ProblemCatalog.kindOf(it)) && concerns(it, service))
           .forEach(it -> found.add(new Trouble(node.name(), it)));
     }
     return found;
   }
 
-  /*
-   * A problem has no field for its service. One that names only other services must not fail the
-   * move of this one. One that names none counts, because it may be the cause.
-   */
   private boolean concerns(Problem problem, String service) {
+    if (!problem.service().isEmpty()) {
+      return problem.service().equals(service);
+    }
+    // For 0.5 members: only the message names the service. A problem that names only other services
+    // must not fail the move of this one. One that names none counts, because it may be the cause.
     return names(problem, service)
         || cluster.primaries().stream().noneMatch(other -> names(problem, other.service()));
   }

@@ -179,6 +179,18 @@ class PrimaryCommandsTest {
   }
 
   @Test
+  void theServiceOfAProblemCountsWhateverItsMessageNames() {
+    Problem other = ProblemCode.PROMOTION_FAILED.of("onClaim fails on db.", "").withService("db-2");
+    Problem own = ProblemCode.PROMOTION_FAILED.of("onClaim fails on db-2.", "").withService("db");
+    n1.problems = List.of(other, own);
+
+    assertThat(
+            new Promotions(client().get("/api/cluster", ClusterStatus.class))
+                .troubles("db", ProblemCode.PROMOTION_FAILED))
+        .containsExactly(new Promotions.Trouble("n1", own));
+  }
+
+  @Test
   void aMoveThatDoesNotComeEndsAtTheTimeout() {
     assertThat(move("db", "n2", false, Duration.ZERO, () -> {})).isEqualTo(3);
 
@@ -269,7 +281,7 @@ class PrimaryCommandsTest {
 
   private Poller.Progress rolesAfterPromote() {
     var now = new Promotions(client().get("/api/cluster", ClusterStatus.class));
-    return PromoteCommand.roles(now, List.copyOf(Announcers.all(client(), "n2").values()));
+    return PromoteCommand.roles(now, List.copyOf(AnnouncersReader.all(client(), "n2").values()));
   }
 
   @Test

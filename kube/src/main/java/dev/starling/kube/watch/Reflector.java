@@ -31,8 +31,7 @@ import tools.jackson.core.ObjectReadContext;
 /**
  * Keeps a sink in sync with one kind of object, like client-go's reflector: it lists all objects,
  * and then watches for changes after the list's resource version. Without it, a speaker would learn
- * of no Service, Node or endpoint. fabric8's informers do the same, but they build whole objects
- * first, so 5,000 Nodes would not fit the heap.
+ * of no Service, Node or endpoint.
  *
  * <p>Every speaker runs the same reflectors against the same server, so a wrong reaction would
  * strike all nodes at once. Three rules prevent that:
@@ -400,14 +399,16 @@ public final class Reflector<T> implements Runnable {
       failures = 0;
       return 0;
     }
-    record.failed(ApiConnection.reason(why));
+    record.failed(
+        ApiConnection.reason(why),
+        why instanceof ApiRefusedException refusal && refusal.isClientError());
     return backoff.nextMillis();
   }
 
   private long unreachable(IOException why) {
     away();
     doubtedNanos = null;
-    return failed(ApiConnection.reason(why));
+    return failed(ApiConnection.reason(why), /* byServer= */ false);
   }
 
   /**
@@ -437,7 +438,7 @@ public final class Reflector<T> implements Runnable {
     }
     if (status.code() == ApiStatus.GONE) {
       dropVersion("the last known version has expired (410)");
-      record.failed(ApiConnection.reason(refusal));
+      record.failed(ApiConnection.reason(refusal), /* byServer= */ true);
       return backoff.nextMillis();
     }
     if (status.code() == ApiStatus.NOT_FOUND && resource.optional()) {
@@ -474,7 +475,7 @@ public final class Reflector<T> implements Runnable {
       LOG.atError().setCause(mistake).log("cannot process the {}", resource.name());
     }
     dropVersion("an internal error occurred");
-    return failed("internal error: " + why);
+    return failed("internal error: " + why, /* byServer= */ false);
   }
 
   /** Handles a 404. A resource that existed is dropped only after {@link KubeTimes#doubt}. */
@@ -499,7 +500,7 @@ public final class Reflector<T> implements Runnable {
   }
 
   private long doubted(String why) {
-    record.lose(why);
+    record.lose(why, /* byServer= */ true);
     health.doubted(resource.name(), why, System.nanoTime());
     return backoff.nextMillis();
   }
@@ -507,18 +508,18 @@ public final class Reflector<T> implements Runnable {
   private long failed(ApiRefusedException refusal) {
     String why = ApiConnection.reason(refusal);
     if (refusal.isFinal() && !closed) {
-      record.lose(why);
+      record.lose(why, /* byServer= */ true);
       health.refused(resource.name(), why, System.nanoTime());
       return backoff.nextMillis();
     }
-    return failed(why);
+    return failed(why, refusal.isClientError());
   }
 
-  private long failed(String why) {
+  private long failed(String why, boolean byServer) {
     if (closed) {
       return 0;
     }
-    record.lose(why);
+    record.lose(why, byServer);
     health.lost(resource.name(), why, System.nanoTime());
     return backoff.nextMillis();
   }

@@ -52,7 +52,7 @@ final class ValueSchemas {
 
   /** Returns the schema of {@code off} and its synonyms. */
   static Map<String, Object> off() {
-    var words = schema("type", List.of("string"), "pattern", whole(anyCase(ConfigReader.OFF)));
+    var words = schema("type", List.of("string"), "pattern", whole(anyCase(Value.OFF)));
     return orOneOf(List.of(0, false), "Give a section, or off.", words);
   }
 
@@ -78,20 +78,16 @@ final class ValueSchemas {
   /** The words that the setting's reader takes in the place of its form. */
   private static Collection<String> words(Setting setting) {
     if (setting.kind() == Kind.REMOTE_AS) {
-      return choices(setting).stream().skip(1).toList();
+      return setting.choices();
     }
     return switch (setting.name()) {
-      case "drain", "stallGrace", "restartGrace" -> ConfigReader.OFF;
+      case "drain", "stallGrace", "restartGrace" -> Value.OFF;
       case "failback" -> List.of("never");
       case "autoRotate" -> List.of("");
 
       case "source" -> setting.key().startsWith("bgp.") ? List.of("bind") : List.of();
       default -> setting.equals(Settings.HTTP_ADDRESS) ? List.of("localhost") : setting.words();
     };
-  }
-
-  private static List<String> choices(Setting setting) {
-    return List.of(setting.form().split(", | or ", -1));
   }
 
   private static Map<String, Object> text(Setting setting, String form) {

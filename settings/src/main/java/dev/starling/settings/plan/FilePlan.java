@@ -5,6 +5,7 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.announce.address.AddressMode;
+import dev.starling.core.cluster.DrainState;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
@@ -23,6 +24,7 @@ import dev.starling.settings.config.ConnectionSettings;
 import dev.starling.settings.config.ExternalDelivery;
 import dev.starling.settings.config.PlanAdditions;
 import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.bgp.Announce;
 import dev.starling.settings.config.health.Check;
@@ -71,7 +73,7 @@ public final class FilePlan {
       }
       cardPrefixes.putAll(service.cardPrefixes());
     }
-    PlanAdditions features = PlanAdditions.of(config);
+    PlanAdditions features = SettingsFeatures.planAdditions(config);
     var policy =
         new LinkPolicy(
             config.node(),
@@ -88,7 +90,8 @@ public final class FilePlan {
                 .map(ServiceSettings::name)
                 .collect(Collectors.toSet()),
             Set.of());
-    var plan = new Plan(expected, services, config.drain() ? "drain: true" : "", config.voteOnly());
+    var plan =
+        new Plan(expected, services, config.drain() ? DrainState.SETTING : "", config.voteOnly());
     return new Event.PlanChanged(
         plan,
         policy,

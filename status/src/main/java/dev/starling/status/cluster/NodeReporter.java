@@ -1,5 +1,6 @@
 package dev.starling.status.cluster;
 
+import dev.starling.core.ProblemCatalog;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerStatus.IpStatus;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
@@ -87,6 +88,7 @@ public final class NodeReporter {
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
         new NodeReport.Settings(
             first(status.config().faults(), _ -> false, it -> cut(it.toString())),
+            status.config().firstFault(),
             settings,
             limited(failbacks)),
         first(status.links(), NodeStatus.Link::usable, NodeReporter::link),
@@ -271,10 +273,13 @@ public final class NodeReporter {
     }
     // The verdict's level depends on the critical ones, so the limit must not cut them off.
     return first(
-        problems.stream().sorted(Comparator.comparing(each -> !each.isCritical())).toList(),
+        problems.stream()
+            .sorted(Comparator.comparing(each -> !ProblemCatalog.isCritical(each)))
+            .toList(),
         each -> !leading.contains(each),
         each ->
-            new Problem(each.cause(), cut(each.peer()), cut(each.message()), cut(each.remedy())));
+            new Problem(each.cause(), cut(each.peer()), cut(each.message()), cut(each.remedy()))
+                .withService(each.service()));
   }
 
   /** Converts the first items, and those that are {@code fine} only if there is room. */

@@ -148,27 +148,26 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     boolean receives = (status != null && status.owned()) || (route != null && route.delivered());
     var question =
         new IpQuestion(ip, node, status, outcome, receives, whole, Math.min(ipCount, IPS_MAX));
+    Optional<ApplicationStatus.Check> check = failedCheck(service);
     return new IpFacts(
         text,
         service,
         status == null ? null : election(ip, status, whole),
         route,
-        failedCheck(service).orElse(null),
+        check.map(Answerer::describe).orElse(null),
+        check.map(it -> cut(it.name())).orElse(null),
         node.connections().drains().stream()
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
             .toList(),
         status == null ? List.of() : damping(status.service(), whole),
-        question
-            .problem(it -> it.code() == ProblemCode.ADDRESS_CONFLICT)
-            .map(Problem::peer)
-            .orElse(null),
+        question.problem(it -> it.is(ProblemCode.ADDRESS_CONFLICT)).map(Problem::peer).orElse(null),
         whole && status != null ? weakEvidence() : null,
         FeatureFields.of(StatusFeatures.ALL, it -> it.facts(question)));
   }
 
   private IpFacts.@Nullable WeakEvidence weakEvidence() {
     return node.problems().stream()
-        .filter(it -> it.code() == ProblemCode.WITNESS_REPLACED)
+        .filter(it -> it.is(ProblemCode.WITNESS_REPLACED))
         .map(it -> new IpFacts.WeakEvidence(it.message(), it.remedy()))
         .findFirst()
         .orElse(null);
@@ -287,17 +286,18 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         : Stream.concat(names.stream().limit(LIST_MAX), Stream.of(more + " more")).toList();
   }
 
-  private Optional<String> failedCheck(String service) {
+  private Optional<ApplicationStatus.Check> failedCheck(String service) {
     return node.applications().checks().stream()
         .filter(it -> it.service().equals(service))
         .filter(it -> it.isFailing() || it.role().equals(ApplicationStatus.REPLICA))
-        .findFirst()
-        .map(
-            it ->
-                cut(
-                    "check "
-                        + it.name()
-                        + ": "
-                        + (it.isFailing() ? it.lastError() : "it finds a replica")));
+        .findFirst();
+  }
+
+  private static String describe(ApplicationStatus.Check check) {
+    return cut(
+        "check "
+            + check.name()
+            + ": "
+            + (check.isFailing() ? check.lastError() : "it finds a replica"));
   }
 }

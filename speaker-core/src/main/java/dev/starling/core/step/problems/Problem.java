@@ -1,6 +1,6 @@
 package dev.starling.core.step.problems;
 
-import dev.starling.core.ProblemCatalog;
+import dev.starling.core.json.JsonField;
 import java.util.List;
 
 /**
@@ -11,8 +11,15 @@ import java.util.List;
  * @param message one sentence that says what is wrong; it should not contain a running age
  * @param remedy one sentence that says what the operator should do
  * @param ips the first 16 service IPs that are affected, if the source knows them
+ * @param service the service whose promotion or demotion is in trouble; otherwise empty
  */
-public record Problem(String cause, String peer, String message, String remedy, List<String> ips) {
+public record Problem(
+    String cause,
+    String peer,
+    String message,
+    String remedy,
+    @JsonField.OmitEmpty List<String> ips,
+    @JsonField.OmitEmpty String service) {
   private static final int IPS_MAX = 16;
 
   public Problem {
@@ -23,13 +30,17 @@ public record Problem(String cause, String peer, String message, String remedy, 
     this(cause, peer, message, remedy, List.of());
   }
 
-  public ProblemKind code() {
-    return ProblemCatalog.parse(cause);
+  public Problem(String cause, String peer, String message, String remedy, List<String> ips) {
+    this(cause, peer, message, remedy, ips, "");
   }
 
-  /** Whether the problem alone makes the cluster's verdict critical. */
-  public boolean isCritical() {
-    return code().severity() == ProblemKind.Severity.CRITICAL;
+  public Problem withService(String name) {
+    return new Problem(cause, peer, message, remedy, ips, name);
+  }
+
+  /** Whether this is a problem of that kind. {@code ProblemCatalog} finds the kind of any. */
+  public boolean is(ProblemKind kind) {
+    return cause.equals(kind.word());
   }
 
   /** Whether the problem concerns drains or resets; also for an unknown code. */
