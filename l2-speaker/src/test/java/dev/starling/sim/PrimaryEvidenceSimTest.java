@@ -106,6 +106,7 @@ class PrimaryEvidenceSimTest {
           assertThat(run.writable()).containsExactly(run.first());
           assertThat(run.serving()).isEmpty();
           assertThat(run.problems()).contains("demotion_failed", "promotion_blocked");
+          assertThat(run.troubledServices()).containsExactly("db", "db");
 
           run.first().writable = false;
           run.post(run.standby(), new PrimaryReport.StopConfirmed());

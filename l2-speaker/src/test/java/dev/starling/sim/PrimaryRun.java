@@ -67,6 +67,16 @@ record PrimaryRun(MixedPlayer player, MixedHost first, int from) {
         .toList();
   }
 
+  /** Returns the services that the problems name. */
+  List<String> troubledServices() {
+    return player.hosts.stream()
+        .filter(MixedHost::isAwake)
+        .flatMap(host -> host.node().speaker.diagnosis().problems().stream())
+        .map(Problem::service)
+        .filter(service -> !service.isEmpty())
+        .toList();
+  }
+
   void post(MixedHost host, PrimaryReport report) {
     player.cluster.step(host.node(), new Event.PrimaryReported(report));
   }
