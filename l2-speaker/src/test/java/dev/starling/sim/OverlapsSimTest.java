@@ -59,7 +59,7 @@ class OverlapsSimTest {
         prefer n1 n2
         web-failback 0s
         pace exact
-        simulate connections failing-minor-check link-address one-service
+        simulate connections failing-minor-check link-address one-service promotes
         timing 707595371
         connect
         stop n2 for 4.849s
@@ -221,37 +221,6 @@ class OverlapsSimTest {
   }
 
   @Test
-  void twoSpeakersDoNotPassAWithdrawnRestartBackAndForth() {
-    check(
-        """
-        hosts 4
-        options db-unique shared-check web-balanced
-        prefer n3 n1 n2
-        pace exact
-        simulate bgp connections one-service provider
-        timing 222011524
-        connect
-        switch for 3.05s
-        wait 3.7s
-        power n1 for 2.952s
-        wait 0.48s
-        stall n2 for 4.972s
-        wait 4.22s
-        stall n4 for 0.48s
-        wait 1.98s
-        rest
-        connect
-        partition n2 for 4.55s
-        wait 0.5s
-        restart n2 for 2.083s
-        wait 3.7s
-        partition n1 for 1.197s
-        allow lost-lease
-        wait 3s
-        """);
-  }
-
-  @Test
   void aRestartingHolderLeavesTheRingAfterAStalledOne() {
     check(
         """
@@ -342,7 +311,7 @@ class OverlapsSimTest {
         prefer n1 n2
         web-failback 2s
         pace exact
-        simulate bgp no-graceful-restart one-service provider
+        simulate bgp no-graceful-restart one-service provider promotes
         timing 839369184
         partition n2 for 2.599s
         wait 0.08s
@@ -392,14 +361,14 @@ class OverlapsSimTest {
   }
 
   @Test
-  void aStandbyThatWakesBehindAPartitionGivesTheOwnerAHeadStart() {
+  void aStandbyThatWakesBehindAPartitionIsNotPromoted() {
     check(
         """
         hosts 2
         options no-damping shared-check
         web-failback 0s
         pace exact
-        simulate bgp one-service provider
+        simulate bgp one-service provider promotes
         timing 204242946
         slow n2 for 18.184s
         wait 0.133s

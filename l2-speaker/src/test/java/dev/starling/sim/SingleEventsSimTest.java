@@ -130,7 +130,7 @@ class SingleEventsSimTest {
         var player = new KubernetesPlayer(size, kubernetesTiming(size));
         player.loseApiServer(nodes, 30_000);
         String who = nodes.size() == 1 ? "n1 loses" : "all lose";
-        runs.put("%s it for 30s: %d nodes".formatted(who, size), player.transcript());
+        runs.put("%s it for 30s: %s nodes".formatted(who, size), player.transcript());
       }
     }
     new TranscriptFile(STORE.resolve("api-server.txt")).check(runs);
@@ -142,7 +142,7 @@ class SingleEventsSimTest {
       String lines,
       @Nullable Consumer<KubernetesPlayer> onKubernetes,
       Map<String, Transcript> runs) {
-    String name = "%s: %d nodes, ".formatted(event, size);
+    String name = "%s: %s nodes, ".formatted(event, size);
     runs.put(name + "plain IP", onHosts(size, "", lines));
     runs.put(name + "primary", onHosts(size, " promotes", lines));
     if (onKubernetes != null) {
@@ -172,7 +172,7 @@ class SingleEventsSimTest {
   private static MixedPlayer player(int size, String feature, String lines, long timing) {
     String options = lines.startsWith(Kind.SHARED.word()) ? "options shared-check\n" : "";
     String text =
-        "hosts %d\n%space exact\nsimulate one-service%s\n%s"
+        "hosts %s\n%space exact\nsimulate one-service%s\n%s"
             .formatted(size, options, feature, lines);
     Set<Service> services = MixedSettings.BOTH;
     return new MixedPlayer(Script.parse("event", text), services, timing, new MixedExcuses());

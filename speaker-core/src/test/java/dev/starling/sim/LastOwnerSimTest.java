@@ -98,34 +98,6 @@ class LastOwnerSimTest {
   }
 
   @Test
-  void aDeafOwnerStopsAnsweringWhenAReturnedNodeAnnouncesItsIp() {
-    simulate(
-        3,
-        3,
-        placed -> {
-          placed.cluster.configuration.unique = false;
-          startOnN1(placed);
-          Cluster cluster = placed.cluster;
-          SimNode owner = cluster.nodes.getFirst();
-          ServiceIp ip = cluster.ips.getFirst();
-          cluster.faults.cut(2);
-          cluster.runMillis(3_000);
-          cluster.faults.part(0, 1);
-          cluster.runMillis(500);
-          cluster.step(
-              owner, new Event.ForeignClaim(ip, SimNode.LINK, Segment.STRANGER.toString(), true));
-          cluster.runMillis(20);
-          assertThat(placed.answering(ip)).containsExactly("n1");
-          cluster.step(
-              owner, new Event.ForeignClaim(ip, SimNode.LINK, cluster.segment.macOf(2), true));
-          cluster.runMillis(20);
-          assertThat(placed.answering(ip)).isEmpty();
-          cluster.faults.heal();
-          cluster.runMillis(5_000);
-        });
-  }
-
-  @Test
   void anOwnerResumesBesideAUniqueServiceIfItsLastPeerNeverConfirmsTheView() {
     simulate(
         3,

@@ -162,7 +162,8 @@ public final class RestartGrace implements RoutinePart, FieldSource {
 
   @Override
   public boolean isSteady(long nowNanos) {
-    return absent.all().stream().noneMatch(it -> it.probes.isInDoubt());
+    // A speaker that resumes watches the backlog of its loop, which changes without an event.
+    return !resumption.isResuming() && absent.all().stream().noneMatch(it -> it.probes.isInDoubt());
   }
 
   /**
