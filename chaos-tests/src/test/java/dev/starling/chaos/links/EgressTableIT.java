@@ -216,8 +216,10 @@ class EgressTableIT extends KernelCase {
       tcp.exchange(200_000);
       udp.exchange(100);
       run(pods.get(1), "ping -c1 -w10 " + server());
+      // The old connection may have kept its small segments, and then needs no new ICMP error.
+      call(false).exchange(200_000);
+      assertThat(run(pods.get(1), "ip route get " + server())).contains("mtu " + Partner.MTU);
     }
-    assertThat(run(pods.get(1), "ip route get " + server())).contains("mtu " + Partner.MTU);
     udp.exchange(5_000);
 
     run(pods.get(1), "ip route flush cache; ip -6 route flush cache");
