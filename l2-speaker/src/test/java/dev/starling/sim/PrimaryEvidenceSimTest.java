@@ -344,6 +344,21 @@ class PrimaryEvidenceSimTest {
         });
   }
 
+  /** The new speaker has no record, and the third host is not there to complete the others'. */
+  @Test
+  void aPrimaryWithoutATermFileStaysThroughARestartOfItsSpeaker() {
+    run(
+        3,
+        run -> {
+          run.play("power " + run.others().getLast() + " for 20s\nwait 5s");
+          run.first().edges.wipe();
+          run.play("restart FIRST for 1s\nwait 10s");
+          assertThat(run.commands()).noneMatch(it -> it.contains("onRelease"));
+          assertThat(run.serving()).containsExactly(run.first());
+          run.passFaults(20);
+        });
+  }
+
   @Test
   void aPrimaryThatAPausedSwitchHasStoppedIsRestartedInPlace() {
     run(

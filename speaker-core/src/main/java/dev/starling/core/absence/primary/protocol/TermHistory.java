@@ -66,8 +66,10 @@ record TermHistory(Facts facts, Memory memory) {
     for (KnownHost peer : facts.peers()) {
       ReplicaReport report = peer.lastReport();
       Term served = report.served();
-      // A member may be outdated itself, so a host without a record does not take its word.
-      boolean reliable = !memory.isBlank() || report.role() == Role.PRIMARY || !gap().exists();
+      // A member may be outdated itself, so a host without a record needs a second source: a
+      // primary that runs, here or there, or the reports of all candidates.
+      boolean running = report.role() == Role.PRIMARY || isInherited(served, role);
+      boolean reliable = !memory.isBlank() || running || !gap().exists();
       if (!peer.hasReported() || !reliable || served.equals(known.served())) {
         continue;
       }
@@ -91,8 +93,13 @@ record TermHistory(Facts facts, Memory memory) {
             .anyMatch(peer -> !peer.setup().listed() || !member.setup().listed());
   }
 
+  /** Whether this host holds the term, and the previous speaker has left its primary running. */
+  private boolean isInherited(Term served, Role role) {
+    return served.isHeldBy(facts.self().name()) && role == Role.INHERITED;
+  }
+
   private Memory adopt(Memory known, Term served, Role role) {
-    boolean own = served.isHeldBy(facts.self().name()) && role == Role.INHERITED;
+    boolean own = isInherited(served, role);
     // All candidates take part in the first term, and begin with the same data unless a standby
     // check says otherwise.
     boolean founder =
