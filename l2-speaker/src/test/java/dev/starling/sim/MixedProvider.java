@@ -59,7 +59,6 @@ final class MixedProvider {
     for (Effect effect : effects) {
       switch (effect) {
         case RouteIp request -> call(node, request.reason());
-        case Effect.PingHost(String peer) -> ping(node, peer);
         case Effect.Publish it ->
             it.answers().values().forEach(ips -> requireNoArp(ips.contains(IP)));
         case Effect.PublishProxies it ->
@@ -87,16 +86,6 @@ final class MixedProvider {
       cluster.timeline.in(reply.landsMillis * MS, () -> target = node.name);
     }
     post(node, reply.endsMillis, new RouteCommandEnded(IP, reply.error));
-  }
-
-  private void ping(SimNode from, String peer) {
-    for (MixedHost to : hosts) {
-      if (to.name.equals(peer)
-          && cluster.faults.carriesIp(from.index, to.index)
-          && cluster.faults.carriesIp(to.index, from.index)) {
-        post(from, 50, new Event.HostAnswered(peer));
-      }
-    }
   }
 
   private void post(SimNode node, long millis, Event event) {

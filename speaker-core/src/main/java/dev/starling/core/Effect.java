@@ -9,6 +9,7 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.PeerPort;
 import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.hosts.ProbeOrder;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Routing;
@@ -133,8 +134,8 @@ public sealed interface Effect {
   /** Probe the node of an absent speaker, and post {@link Event.PeerProbed}. */
   record ProbePeer(MemberId peer, List<PeerPort> ports) implements Effect {}
 
-  /** Send an ICMP echo request to a peer, and post replies as {@link Event.HostAnswered}. */
-  record PingHost(String node) implements Effect {}
+  /** Keep probing these hosts, and post {@link Event.HostsProbed}. Replaces the last request. */
+  record ProbeHosts(List<ProbeOrder> orders) implements Effect {}
 
   /** A request to the edges that serve the primaries. */
   record ServePrimaries(PrimaryRequest request) implements Effect {}

@@ -15,6 +15,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.hosts.Observation;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
@@ -236,8 +237,8 @@ public sealed interface Event {
   /** The operator declares that the nodes outside the view serve nothing. */
   record MissingNodesDismissed() implements Event {}
 
-  /** The kernel of a node has answered an {@link Effect.PingHost}. */
-  record HostAnswered(String node) implements Event {}
+  /** Probes of {@link Effect.ProbeHosts} have ended. The key is the id of their order. */
+  record HostsProbed(Map<Long, Observation> observations) implements Event {}
 
   /** The membership has installed a view. */
   record ViewInstalled(View view) implements Event {}

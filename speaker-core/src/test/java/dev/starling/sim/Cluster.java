@@ -49,6 +49,7 @@ final class Cluster {
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
   final ServiceIp uniqueIp = ServiceIp.of("192.0.2.200");
+  private final SimHostProbes hostProbes = new SimHostProbes(this);
   double loss;
   double duplication;
   long delayMaxNanos = MS / 2;
@@ -323,10 +324,8 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.SetAddresses request -> addresses.submit(node, request);
-        case Effect.RunChecks _,
-            Effect.OfFeature _,
-            Effect.PingHost _,
-            Effect.ServePrimaries _ -> {}
+        case Effect.RunChecks _, Effect.OfFeature _, Effect.ServePrimaries _ -> {}
+        case Effect.ProbeHosts(var orders) -> hostProbes.order(node, orders);
         case Effect.ProbeServices(var round) -> probes.run(node, round);
         case Effect.ProbePeer request -> probes.probeAbsent(node, request);
         case Effect.AskKernel(var request) -> connections.ask(node, request);

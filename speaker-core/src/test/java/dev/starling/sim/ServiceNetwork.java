@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The hosts' addresses on the service link, its router, and the faults that keep the carrier. */
 final class ServiceNetwork {
@@ -207,24 +208,31 @@ final class ServiceNetwork {
     }
     probes++;
     broadcasts += probe.mac() == null ? 1 : 0;
-    boolean answered = probe.target().equals(ROUTER) && reachesRouter(from.index);
-    MacAddress mac = new MacAddress(0x020000000100L);
-    for (SimNode peer : cluster.nodes) {
-      if (probe.target().equals(addressOf(peer.index)) && answers(peer.index, from.index)) {
-        answered = true;
-        mac = MacAddress.parse(cluster.segment.macOf(peer.index)).orElseThrow();
-      }
-    }
-    if (probe.target().equals(CLIENT) || probe.target().equals(GUEST)) {
-      answered = probe.target().equals(GUEST) || reachesClient(from.index);
-      mac = NEIGHBOUR_MAC;
-    }
+    MacAddress mac = macAnswering(from, probe.target());
     boolean lost = random.nextDouble() >= Math.pow(1 - cluster.loss, 2);
-    if (answered && from.linkUp && !lost) {
+    if (mac != null && !lost) {
       var reply = new Event.ProbeAnswered(probe.link(), probe.target(), mac);
       cluster.timeline.in(
           1 + random.nextLong(2 * cluster.delayMaxNanos), () -> cluster.loops.capture(from, reply));
     }
+  }
+
+  /** Returns who answers a node's ARP request for an address, or null. */
+  @Nullable MacAddress macAnswering(SimNode from, ServiceIp target) {
+    if (!from.linkUp) {
+      return null;
+    }
+    if (target.equals(CLIENT) || target.equals(GUEST)) {
+      return target.equals(GUEST) || reachesClient(from.index) ? NEIGHBOUR_MAC : null;
+    }
+    for (SimNode peer : cluster.nodes.reversed()) {
+      if (target.equals(addressOf(peer.index)) && answers(peer.index, from.index)) {
+        return MacAddress.parse(cluster.segment.macOf(peer.index)).orElseThrow();
+      }
+    }
+    return target.equals(ROUTER) && reachesRouter(from.index)
+        ? new MacAddress(0x020000000100L)
+        : null;
   }
 
   void probeNeighbours(SimNode from, String link) {

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.requests.Hop;
@@ -137,15 +138,6 @@ final class SimConnections {
 
   private void poll(SimNode node, int round) {
     KernelRequest.Watch watch = watches.get(node);
-    if (watch != null && !watch.probed().isEmpty()) {
-      report(
-          node,
-          new KernelReport.Probed(
-              watch.probed().stream()
-                  .collect(
-                      Collectors.toMap(
-                          it -> it, it -> answersArp(node.index, hostOf(it.address()))))));
-    }
     if (watch != null && !watch.counted().isEmpty() && round % 10 == 0) {
       report(
           node,
@@ -159,11 +151,14 @@ final class SimConnections {
         SECOND_NANOS / 10, () -> cluster.whenAwake(node, () -> poll(node, round + 1)));
   }
 
-  /** The real probes use ARP and NDP too, which a firewall passes. */
-  private boolean answersArp(int from, int to) {
-    return cluster.faults.shareSegment(from, to)
-        && cluster.network.passes(from, to)
-        && cluster.network.passes(to, from);
+  /** Returns who answers ARP or NDP for the address of a ring's card, which a firewall passes. */
+  @Nullable MacAddress macAnswering(SimNode from, ServiceIp card) {
+    int to = hostOf(card);
+    return cluster.faults.shareSegment(from.index, to)
+            && cluster.network.passes(from.index, to)
+            && cluster.network.passes(to, from.index)
+        ? MacAddress.parse(cluster.segment.macOf(to)).orElseThrow()
+        : null;
   }
 
   boolean passes(int from, int to) {

@@ -12,7 +12,6 @@ import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
-import dev.starling.core.connections.requests.Neighbour;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.netfilter.Family;
@@ -286,30 +285,14 @@ class KernelWorkerIT extends KernelCase {
         drop.formatted("arp probes", "pkttype host")
             + drop.formatted("ip6 probes", "pkttype host icmpv6 type nd-neighbor-solicit");
     peer.run("nft", echo);
-    host.worker.ask(
-        new KernelRequest.Watch(
-            Set.of(),
-            Set.of(
-                new Neighbour("n2", "eth0", peer.address(false)),
-                new Neighbour("n2", "eth0", peer.address(true)))));
-    expectProbes(host, true, 4);
-    // Like a switch that answers broadcasts for a dead host.
-    peer.run("nft", unicast);
-    expectProbes(host, false, 14);
-    peer.run("nft", "flush ruleset\n" + unicast);
-    expectProbes(host, true, 4);
-  }
-
-  private static void expectProbes(KernelHost host, boolean answered, int inARow) {
-    soon()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        host.all(KernelReport.Probed.class).reversed().stream()
-                            .flatMap(it -> it.answered().values().stream())
-                            .limit(inARow))
-                    .hasSize(inARow)
-                    .containsOnly(answered));
+    try (var probes = new ProbedPeer(host, peer)) {
+      probes.awaitReplies(3);
+      // Like a switch that answers broadcasts for a dead host.
+      peer.run("nft", unicast);
+      probes.awaitMisses(12);
+      peer.run("nft", "flush ruleset\n" + unicast);
+      probes.awaitReplies(3);
+    }
   }
 
   @Test

@@ -6,7 +6,7 @@ import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.speaker.announce.link.EchoProbers;
+import dev.starling.speaker.hostprobe.EchoProbers;
 import dev.starling.speaker.jvm.BatchSocket;
 import dev.starling.speaker.jvm.KernelAlarm;
 import dev.starling.speaker.source.FilePlanSource;

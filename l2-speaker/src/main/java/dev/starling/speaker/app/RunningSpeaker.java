@@ -20,10 +20,8 @@ import dev.starling.speaker.announce.address.AddressWorker;
 import dev.starling.speaker.announce.bgp.BgpBackend;
 import dev.starling.speaker.announce.bgp.observe.BgpMonitor;
 import dev.starling.speaker.announce.bgp.observe.UnusedPeers;
-import dev.starling.speaker.announce.link.EchoProbers;
 import dev.starling.speaker.announce.link.LinkWorker;
 import dev.starling.speaker.announce.link.MulticastGroups;
-import dev.starling.speaker.announce.link.PeerPinger;
 import dev.starling.speaker.announce.link.PeerSeeker;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
@@ -36,6 +34,8 @@ import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.feature.FeatureContext;
 import dev.starling.speaker.feature.FeatureEdge;
+import dev.starling.speaker.hostprobe.EchoProbers;
+import dev.starling.speaker.hostprobe.HostProbes;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.PortDescriptor;
 import dev.starling.speaker.jvm.WarmUps;
@@ -105,7 +105,7 @@ final class RunningSpeaker {
   private final EventQueue queue;
   private final Membership membership;
   private final PortDescriptor portDescriptor;
-  private final EchoProbers echo;
+  private final HostProbes hostProbes;
   private final FrameLease permit;
   private final PortTable ports;
   private final Routers routers;
@@ -158,7 +158,7 @@ final class RunningSpeaker {
     queue = new EventQueue(System::nanoTime, fatalErrors);
     inForce = config;
     bgp = BgpWiring.backend(() -> inForce, this::startDaemons, queue, fatalErrors);
-    echo = new EchoProbers(config.bind());
+    var echo = new EchoProbers(config.bind());
     var offered = new FeatureContext(() -> inForce, queue::post, kernelHost(config), peers);
     features = SpeakerFeatures.connect(offered);
     deadPods = new DeadPodWiring(config, resets, features);
@@ -169,6 +169,8 @@ final class RunningSpeaker {
     routers = new Routers(ports, () -> inForce.bgp().enabled());
     fatalErrors.silencedBy(ports::silence);
     kernel = new KernelWorker(offered.host(), queue::post, SpeakerFeatures::extendForwarding);
+    var network = new HostProbeNetwork(ports, kernel, () -> inForce);
+    hostProbes = new HostProbes(network, echo, queue::offer);
     probes = new ServiceProber(config, kernel::probeToken, this::send, queue::post);
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
@@ -486,7 +488,8 @@ final class RunningSpeaker {
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     features.forEach(feature -> feature.registerEffects(executor));
-    executor.pingHostsBy(new PeerPinger(echo, () -> inForce, queue::post));
+    executor.probeHostsBy(hostProbes::order);
+    hostProbes.start();
     executor.servePrimariesBy(applications::serve);
     executor.restartBy(this::onRestart);
     executor.askKernelBy(resets::ask);
@@ -560,6 +563,7 @@ final class RunningSpeaker {
     if (asked != null) {
       asked.close();
     }
+    hostProbes.stop();
     links.close();
     groups.close();
     ports.all().forEach(Port::close);

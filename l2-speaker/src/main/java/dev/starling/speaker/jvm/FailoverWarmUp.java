@@ -33,6 +33,7 @@ import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.hosts.ProbeSchedule;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.time.Delays;
@@ -96,6 +97,7 @@ final class FailoverWarmUp {
 
   private final List<MemberId> members = NODES.stream().map(node -> MemberId.of(node, 1)).toList();
   private final NoOpMembership membership = new NoOpMembership(members.getFirst());
+  private final ProbeSchedule hostProbes = new ProbeSchedule();
   private final EventQueue queue;
   private final MembershipEvents events;
   private final Loop loop;
@@ -133,6 +135,7 @@ final class FailoverWarmUp {
     executor =
         new EffectExecutor(ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now);
     executor.askKernelBy(this::applyRules);
+    executor.probeHostsBy(request -> hostProbes.order(request.orders(), now));
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
     queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS));
     queue.post(new Event.StallConfigured(3 * SETTLE_NANOS));
@@ -304,12 +307,22 @@ final class FailoverWarmUp {
       cutOff();
     }
     evict();
-    queue.post(new Event.ProbeAnswered(LINK, PEER, PEER_MAC));
+    probeHosts(/* answers= */ true);
     pass();
     proxyRounds +=
         loop.diagnosis().graces().stream().anyMatch(it -> !it.answered().isEmpty()) ? 1 : 0;
     queue.ask(loop::captureNow);
     pass();
+  }
+
+  /** Plays the thread that probes hosts, for one probe of each. */
+  private void probeHosts(boolean answers) {
+    hostProbes.due(now).forEach(probe -> hostProbes.sent(probe, now));
+    if (answers) {
+      hostProbes.replied(LINK, PEER, PEER_MAC);
+    }
+    now += Delays.PROBE_GAP_NANOS;
+    queue.post(new Event.HostsProbed(hostProbes.judge(now)));
   }
 
   /** Reports a cut as the detector does, and lets the core probe the host in between. */
@@ -319,8 +332,7 @@ final class FailoverWarmUp {
     events.stallChanged(new Stall(member, Stall.Phase.LATE, now - sinceNanos));
     for (int probe = 0; probe < PROBES; probe++) {
       turnAll();
-      now += Delays.PROBE_GAP_NANOS;
-      queue.post(new Event.TimePassed());
+      probeHosts(/* answers= */ false);
     }
     events.stallChanged(new Stall(member, Stall.Phase.HOST_SILENT, now - sinceNanos));
     events.suspected(member, sinceNanos, /* silent= */ true, now);

@@ -37,7 +37,7 @@ public final class EffectExecutor {
   private Consumer<Effect.ProbePeer> probePeer = _ -> {};
   private final Map<Class<?>, Consumer<Effect.OfFeature>> featureEdges = new HashMap<>();
 
-  private Consumer<Effect.PingHost> pingHost = _ -> {};
+  private Consumer<Effect.ProbeHosts> probeHosts = _ -> {};
   private Consumer<PrimaryRequest> servePrimaries = _ -> {};
   private Runnable probeSource = () -> {};
   private Consumer<RestartState> restart;
@@ -115,9 +115,9 @@ public final class EffectExecutor {
     probePeer = ofPeer;
   }
 
-  /** Sets the edge that pings a peer's host. Call it before the loop starts. */
-  public void pingHostsBy(Consumer<Effect.PingHost> ping) {
-    pingHost = ping;
+  /** Sets the edge that probes the peers' hosts. Call it before the loop starts. */
+  public void probeHostsBy(Consumer<Effect.ProbeHosts> handOver) {
+    probeHosts = handOver;
   }
 
   /**
@@ -142,7 +142,7 @@ public final class EffectExecutor {
         case Effect.OfFeature request ->
             featureEdges.getOrDefault(request.getClass(), _ -> {}).accept(request);
 
-        case Effect.PingHost request -> pingHost.accept(request);
+        case Effect.ProbeHosts request -> probeHosts.accept(request);
         case Effect.ServePrimaries(PrimaryRequest request) -> servePrimaries.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->

@@ -176,7 +176,7 @@ public final class EventQueue {
       case Event.CommandsEnded _ -> "CommandsEnded";
       case Event.MissingNodesDismissed _ -> "MissingNodesDismissed";
       case Event.PrimaryReported _ -> "PrimaryReported";
-      case Event.HostAnswered _ -> "HostAnswered";
+      case Event.HostsProbed _ -> "HostsProbed";
       case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.KernelReported _ -> "KernelReported";
       case Event.LinksListed _ -> "LinksListed";

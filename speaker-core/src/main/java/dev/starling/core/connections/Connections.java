@@ -157,6 +157,15 @@ public final class Connections implements RoutinePart, FieldSource {
     on.change(Event.LeaseChanged.class, (_, _, _) -> leaseChanged());
     on.change(Event.RestartRequested.class, (_, _, _) -> reporter.beginRestart());
     on.report(Event.KernelReported.class, (it, now, _) -> reported(it.report(), now));
+    on.report(Event.HostsProbed.class, (_, now, _) -> probed(now));
+  }
+
+  private boolean probed(long nowNanos) {
+    boolean changed = ring.silence().probed(nowNanos);
+    if (changed) {
+      requireUpdate();
+    }
+    return changed;
   }
 
   private void requireUpdate() {
@@ -203,11 +212,6 @@ public final class Connections implements RoutinePart, FieldSource {
       case KernelReport.Counted(var connections) -> {
         ring.drains().counted(connections, own.isReady(), nowNanos);
         requireUpdate();
-      }
-      case KernelReport.Probed(var answered) -> {
-        if (ring.silence().probed(answered, nowNanos)) {
-          requireUpdate();
-        }
       }
       default -> {}
     }
@@ -367,8 +371,7 @@ public final class Connections implements RoutinePart, FieldSource {
 
   /** Does the work that has waited for the announcements. */
   private void catchUp(long nowNanos, StepEffects out) {
-    hosts.update(
-        report, own.support(), status().draining().keySet(), own::isFailing, nowNanos, out);
+    hosts.update(report, own.support(), status().draining().keySet(), own::isFailing, out);
     updateBy(resets.update(elected, routes, nowNanos, out));
     updateBy(summary.update(elected, rings, report, field.keysMax(), nowNanos));
     memory.takeChange(report).forEach(out::send);

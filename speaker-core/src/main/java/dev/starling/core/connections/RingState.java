@@ -36,7 +36,7 @@ record RingState(
   /** Returns the state of a speaker that has just started. */
   static RingState start(StepContext step, MemberTable members) {
     var peers = new PeerHolders(step.node(), members);
-    var silence = new HostSilence();
+    var silence = new HostSilence(step.hosts());
     return new RingState(
         step.node(),
         members,

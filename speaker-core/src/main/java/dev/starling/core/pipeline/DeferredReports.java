@@ -71,6 +71,7 @@ final class DeferredReports {
         || event instanceof Event.SignOfLife
         || event instanceof Event.StallChanged
         || event instanceof Event.ProbeAnswered
+        || event instanceof Event.HostsProbed
         || event instanceof Event.WitnessHeard
         || event instanceof Event.Dropped;
   }

@@ -2,6 +2,7 @@ package dev.starling.core.step;
 
 import dev.starling.core.Event;
 import dev.starling.core.Plan;
+import dev.starling.core.step.hosts.HostEvidence;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.ListeningClock;
 import java.util.Collection;
@@ -23,6 +24,7 @@ public final class StepContext {
   private final ListeningClock listening = new ListeningClock();
   private final CrashHints crashHints = new CrashHints(listening);
   private final OwnLinks ownLinks = new OwnLinks();
+  private final HostEvidence hosts = new HostEvidence();
   private Feedback feedback = Feedback.NONE;
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
@@ -70,6 +72,12 @@ public final class StepContext {
           }
         });
     subscribeToLinks(on);
+    on.report(
+        Event.HostsProbed.class,
+        (it, _, _) -> {
+          hosts.observed(it);
+          return false;
+        });
     on.change(Event.PlanChanged.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.LeaseChanged.class, (it, _, _) -> leaseChanged(it.held()));
     on.change(Event.RestartConfigured.class, (it, _, _) -> restartGraceNanos = it.graceNanos());
@@ -159,6 +167,10 @@ public final class StepContext {
 
   public OwnLinks ownLinks() {
     return ownLinks;
+  }
+
+  public HostEvidence hosts() {
+    return hosts;
   }
 
   public CrashHints crashHints() {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.announce.link;
 
 import dev.starling.arpndp.link.Link;
+import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Deferral;
 import dev.starling.arpndp.wire.MacAddress;
@@ -8,6 +9,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.announce.l2.LinkAddresses;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.wake.NextHops;
+import dev.starling.speaker.hostprobe.ProbingCard;
 import dev.starling.speaker.loop.LinkOutput;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +17,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -63,6 +66,15 @@ public final class PortTable implements LinkOutput {
 
   @Nullable Port find(String name) {
     return ports.get(name);
+  }
+
+  /** Returns a link that is present, for the probes of hosts. Any thread may call it. */
+  public Optional<ProbingCard> probingCard(String name) {
+    Port port = ports.get(name);
+    LinkInfo now = port == null ? null : port.info();
+    return port == null || now == null || !now.present()
+        ? Optional.empty()
+        : Optional.of(new ProbingCard(now.index(), now.mac(), port.probeSources(now)));
   }
 
   /** See {@link Link#frameAgeNanos}. */

@@ -7,7 +7,7 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.routine.Routine;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.deadnode.avoid.Avoidance;
 import dev.starling.kube.deadnode.avoid.SilentHosts;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package dev.starling.speaker.connections.kernel;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
+import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -11,6 +11,7 @@ import dev.starling.netfilter.Detour;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.ResetGuard;
+import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -16,6 +16,7 @@ import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.StuckSockets;
+import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;

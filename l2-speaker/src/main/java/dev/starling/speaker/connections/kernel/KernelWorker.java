@@ -1,22 +1,26 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.core.Event;
+import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.footprint.Footprint;
+import dev.starling.speaker.hostprobe.ProbingCard;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +48,6 @@ public final class KernelWorker {
       Forwarder forwarder,
       List<ForwardingExtension> extensions,
       KernelInspector inspector,
-      AbsentHostProber prober,
       PathProber paths) {}
 
   private final Host host;
@@ -86,14 +89,11 @@ public final class KernelWorker {
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
       var inspector = new KernelInspector(host, forwarder, paths, extensions, this::report);
-      var prober =
-          new AbsentHostProber(inspector::cards, () -> forwarder.rules().keySet(), this::report);
-      parts = new Parts(forwarder, extensions, inspector, prober, paths);
+      parts = new Parts(forwarder, extensions, inspector, paths);
       forwarder.onChange(inspector.routine::wake);
       forwarder.upkeep.start(forwarder);
       extensions.forEach(ForwardingExtension::start);
       inspector.start();
-      prober.start();
       paths.start();
     }
     Parts running = parts;
@@ -182,6 +182,23 @@ public final class KernelWorker {
     }
   }
 
+  /** Returns a link on which clients' packets may arrive, also one that is not captured. */
+  public Optional<ProbingCard> probingCard(String link) {
+    return Optional.ofNullable(parts)
+        .map(running -> running.inspector.cards().get(link))
+        .map(ClientLink::forProbes);
+  }
+
+  /** Returns the neighbours on the link to which the rules pass packets. */
+  public List<ServiceIp> nextHops(String link) {
+    return Stream.ofNullable(parts)
+        .flatMap(running -> running.forwarder.rules().keySet().stream())
+        .filter(hop -> hop.link().equals(link))
+        .flatMap(Hop::gateways)
+        .distinct()
+        .toList();
+  }
+
   /** Whether a plan has asked to keep connections. */
   public boolean isUsed() {
     return parts != null;
@@ -197,7 +214,6 @@ public final class KernelWorker {
         running.extensions.forEach(it -> it.ask(other));
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted(), watch.failing());
-        running.prober.probe(watch.probed());
       } else if (request instanceof KernelRequest.Bypassed(boolean found)) {
         running.inspector.setBypassed(found);
       } else if (request instanceof KernelRequest.TestPaths test) {
@@ -252,7 +268,6 @@ public final class KernelWorker {
     closed = true;
     Parts running = parts;
     if (running != null) {
-      running.prober.routine.stop();
       running.paths.routine.stop();
       running.inspector.routine.stop();
       running.forwarder.upkeep.close(limitNanos);

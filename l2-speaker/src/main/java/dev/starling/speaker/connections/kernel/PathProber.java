@@ -10,6 +10,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.PathProbePeers;
+import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Map;

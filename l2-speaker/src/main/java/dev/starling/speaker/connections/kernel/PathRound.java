@@ -9,6 +9,7 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.PathProbePeers;
 import dev.starling.netfilter.probe.PathPacket;
 import dev.starling.netfilter.probe.PathSocket;
+import dev.starling.speaker.hostprobe.HostProbeSockets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -106,8 +107,8 @@ final class PathRound {
       HostProbeSockets open =
           hosts.computeIfAbsent(
               new Way(peer.link(), peer.address().isIpv6()),
-              way -> new HostProbeSockets(target.card, way.ipv6, nonce));
-      open.solicit(peer.address(), null);
+              way -> new HostProbeSockets(target.card.forProbes(), way.ipv6, nonce));
+      var _ = open.solicit(peer.address(), null);
       open.ping(peer.address(), number);
     }
   }

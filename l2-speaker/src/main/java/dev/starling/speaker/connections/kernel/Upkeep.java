@@ -1,6 +1,7 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.core.step.time.Instants;
+import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-/** Executes the core's requests to forward packets, count connections and probe hosts. */
+/** Executes the core's requests to forward packets, count connections and test paths. */
 @NullMarked
 package dev.starling.speaker.connections.kernel;
 

@@ -4,8 +4,8 @@ import dev.starling.core.Event;
 import dev.starling.core.connections.balance.FinalDrains;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.time.Instants;
-import dev.starling.speaker.connections.kernel.Routine;
 import dev.starling.speaker.feature.FeatureEdge;
+import dev.starling.speaker.routine.Routine;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,8 @@ import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.RoutedService;
-import dev.starling.core.step.time.ListeningClock;
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import java.util.Collections;
@@ -52,7 +53,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final StepContext step;
   private final RestartGrace grace;
   private final LinkTable links;
-  private final ListeningClock listening;
+  private final HostEvidence.Reader hosts;
   private final UniqueGuard guard;
   private final HandBack handBack = new HandBack();
 
@@ -88,15 +89,14 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     node = step.node();
     this.grace = grace;
     this.links = links;
-    listening = step.listening();
+    hosts = step.hosts().newReader();
   }
 
   @Override
   public void subscribe(Subscriptions on) {
     on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
     on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && announced(it));
-    on.report(Event.ProbeAnswered.class, (it, now, _) -> probeAnswered(it, now));
-    on.report(Event.HostAnswered.class, (it, _, _) -> echoed(it.node()));
+    on.report(Event.HostsProbed.class, (_, _, _) -> probed());
   }
 
   private void plan(Event.PlanChanged changed) {
@@ -122,26 +122,20 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     return stale || revision != before;
   }
 
-  /** Returns whether this is a host's first reply, after which this proxy answers in its name. */
-  private boolean probeAnswered(Event.ProbeAnswered reply, long nowNanos) {
+  /**
+   * Returns whether a host has missed a probe, or has replied for the first time, after which this
+   * proxy answers in its name.
+   */
+  private boolean probed() {
+    boolean inDoubt = false;
     for (InGrace each : grace.absent.all()) {
-      boolean first = each.probes.macOn(reply.link()) == null;
-      if (each.probes.answered(reply, listening.at(nowNanos))) {
+      for (WatchedHost host : each.probes.watched().filter(WatchedHost::hasJustReplied).toList()) {
         each.lastHeardNanos = step.arrivedNanos();
-        stale |= first;
+        stale |= host.hasJustFoundMac();
       }
+      inDoubt |= each.probes.isInDoubt();
     }
-    return stale;
-  }
-
-  /** An echo only postpones the verdict on a restarting host, so it changes no fact. */
-  private boolean echoed(String peer) {
-    InGrace absent = grace.absent.get(peer);
-    if (absent != null) {
-      absent.probes.echoed();
-      absent.lastHeardNanos = step.arrivedNanos();
-    }
-    return false;
+    return stale || inDoubt;
   }
 
   @Override
@@ -220,7 +214,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     if (assignment.election() != election) {
       election = assignment.election();
       handBack(assignment, nowNanos);
-      adopt(assignment, listening.at(nowNanos));
+      adopt(assignment);
     }
     stale |= handBack.expire(nowNanos);
     if (stale) {
@@ -228,9 +222,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       table.set(ProxyTable.Cause.HAND_BACK, handBack.answers());
       table.set(ProxyTable.Cause.RESTART, answers());
     }
-    for (InGrace each : grace.absent.all()) {
-      each.probes.probe(each.node(), listening.at(nowNanos), out);
-    }
+    hosts.follow(grace.absent.all().stream().flatMap(it -> it.probes.watched()).toList(), out);
   }
 
   /** Keeps the answers for the IPs whose grace has just ended; see {@link HandBack}. */
@@ -259,7 +251,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   /**
    * Takes the proxies of a new election, and probes each host on the links that this node needs.
    */
-  private void adopt(Assignment assignment, long listeningNanos) {
+  private void adopt(Assignment assignment) {
     Map<String, SortedMap<ServiceIp, String>> proxies = new HashMap<>();
     Map<ServiceIp, List<String>> elected = new HashMap<>();
     Set<String> pinged = new HashSet<>();
@@ -285,7 +277,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       each.elected(proxies.getOrDefault(each.node(), Collections.emptySortedMap()), node);
       Set<String> used = new HashSet<>();
       each.proxies().keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
-      each.probes.use(each.departure(), used, pinged.contains(each.node()), listeningNanos);
+      each.probes.use(each.departure(), used, pinged.contains(each.node()));
     }
   }
 

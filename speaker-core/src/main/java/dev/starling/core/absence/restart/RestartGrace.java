@@ -7,7 +7,6 @@ import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.cluster.nodes.Departure;
-import dev.starling.core.cluster.nodes.HostMonitor;
 import dev.starling.core.cluster.nodes.InGrace;
 import dev.starling.core.cluster.nodes.KernelProbes;
 import dev.starling.core.cluster.nodes.NodeRecords;
@@ -17,10 +16,11 @@ import dev.starling.core.health.linkcheck.Reach;
 import dev.starling.core.ownership.FailoverTracker;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.placement.Placement;
-import dev.starling.core.step.RoutinePart;
+import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *       proxy answers until the announcements ({@link HandBack}).
  * </ol>
  */
-public final class RestartGrace implements RoutinePart, FieldSource {
+public final class RestartGrace implements Part, FieldSource {
 
   private final StepContext step;
   private final OwnerTable table;
@@ -109,7 +109,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     resumption = new Resumption(step, self, table, placement);
     waits = new StartWaits(step, self, peers, placement, own, resumption);
     absent = new AbsentNodes(members, nodes, peers, table, step.crashHints());
-    missLimit = HostMonitor.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
+    missLimit = WatchedHost.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
   }
 
   @Override
@@ -142,22 +142,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
     absent.viewChanged(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
     absent.all().forEach(resumption::excludeOwnIps);
     absent.all().forEach(this::doubtOwnership);
-  }
-
-  /** Sends the next probe to each restarting host that has answered the last one. */
-  @Override
-  public boolean advance(long nowNanos, StepEffects out) {
-    if (Instants.hasCome(waitsDeadlineNanos(), nowNanos)) {
-      return true;
-    }
-    long listeningNanos = step.listening().at(nowNanos);
-    for (InGrace each : absent.all()) {
-      if (each.probes.hasMissed(listeningNanos)) {
-        return true;
-      }
-      each.probes.probe(each.node(), listeningNanos, out);
-    }
-    return false;
   }
 
   @Override
@@ -377,15 +361,6 @@ public final class RestartGrace implements RoutinePart, FieldSource {
 
   @Override
   public long deadlineNanos() {
-    long next = waitsDeadlineNanos();
-    for (InGrace each : absent.all()) {
-      next = Instants.earlier(next, step.listening().when(each.probes.deadlineNanos()));
-    }
-    return next;
-  }
-
-  /** Returns the next deadline that is not that of a probe. */
-  private long waitsDeadlineNanos() {
     long next = Instants.earlier(own.deadlineNanos(), waits.deadlineNanos());
     for (InGrace each : absent.all()) {
       next =

@@ -2,7 +2,7 @@ package dev.starling.core.absence.stall;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.cluster.nodes.DescribedHost;
-import dev.starling.core.cluster.nodes.HostMonitor;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -41,7 +41,7 @@ final class SilentPeer {
   final SortedMap<ServiceIp, String> knownOwners;
 
   /** The probes of its kernel, by link. */
-  final SortedMap<String, HostMonitor> monitors = new TreeMap<>();
+  final SortedMap<String, WatchedHost> watched = new TreeMap<>();
 
   /** The links on which it owns an IP. */
   final Set<String> servedLinks = new HashSet<>();
@@ -60,7 +60,7 @@ final class SilentPeer {
   /** The IPs for which this speaker was a proxy when it resumed. */
   final Set<ServiceIp> lastAnswered = new HashSet<>();
 
-  /** The MAC address that has answered on each link. It outlasts the monitors. */
+  /** The MAC address that has answered on each link. It outlasts the probes. */
   final Map<String, MacAddress> macs = new HashMap<>();
 
   /** Whether the detector knows that its host answers on no link. */
@@ -90,13 +90,12 @@ final class SilentPeer {
   }
 
   /** Begins to probe its kernel. Without a known MAC address its links would only seem silent. */
-  void monitor(DescribedHost host, long gapNanos, long listeningNanos) {
+  void probe(DescribedHost host, long gapNanos) {
     if (!host.macs().isEmpty()) {
       host.addresses()
           .forEach(
               (link, ip) ->
-                  monitors.put(
-                      link, new HostMonitor(link, ip, host.macs(), gapNanos, listeningNanos)));
+                  watched.put(link, WatchedHost.inGrace(link, ip, host.macs(), gapNanos)));
     }
   }
 
@@ -111,7 +110,7 @@ final class SilentPeer {
   void revoke(Grace why) {
     grace = why;
     neededNanos = Instants.NEVER;
-    monitors.clear();
+    watched.clear();
   }
 
   /** Updates {@link #nearEviction}, and returns whether it has changed. */
@@ -126,9 +125,8 @@ final class SilentPeer {
 
   /** Whether a link has missed so many probes that other observers may find it silent already. */
   private boolean hasFailingLink(int misses) {
-    return monitors.entrySet().stream()
-        .anyMatch(
-            on -> servedLinks.contains(on.getKey()) && on.getValue().unanswered() > misses / 2);
+    return watched.entrySet().stream()
+        .anyMatch(on -> servedLinks.contains(on.getKey()) && on.getValue().misses() >= misses / 2);
   }
 
   /**
@@ -143,10 +141,7 @@ final class SilentPeer {
   boolean hasSilentLink(int misses, long listeningNanos) {
     return (excusedUntilNanos == Instants.NEVER
             || Instants.hasCome(excusedUntilNanos, listeningNanos))
-        && monitors.entrySet().stream()
-            .anyMatch(
-                on ->
-                    servedLinks.contains(on.getKey())
-                        && on.getValue().isSilent(misses, listeningNanos));
+        && watched.entrySet().stream()
+            .anyMatch(on -> servedLinks.contains(on.getKey()) && on.getValue().misses() >= misses);
   }
 }

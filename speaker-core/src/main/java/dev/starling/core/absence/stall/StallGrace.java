@@ -11,7 +11,6 @@ import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.UniqueGuard;
 import dev.starling.core.cluster.nodes.DescribedHost;
-import dev.starling.core.cluster.nodes.HostMonitor;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.ownership.Assignment;
@@ -22,6 +21,8 @@ import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -29,6 +30,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -75,6 +77,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   private final StallTerms terms;
   private final StallProxies proxies;
   private final ProxyTable proxyTable;
+  private final HostEvidence.Reader hosts;
 
   private @Nullable OutageCheck outage;
   private @Nullable ElectionInputs conditions;
@@ -99,6 +102,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
 
     this.table = table;
     this.guard = guard;
+    hosts = step.hosts().newReader();
     eviction = new EvictionSigns(step, members, table, silent);
     terms = new StallTerms(step, members, linkChecks, guard);
     proxies = new StallProxies(step, members, table, links, restarts, terms, silent, serving);
@@ -135,7 +139,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   }
 
   private int missLimit() {
-    return HostMonitor.missesWithin(step.leaseNanos(), step.probeGapNanos());
+    return WatchedHost.missesWithin(step.leaseNanos(), step.probeGapNanos());
   }
 
   public StallStatus stalls() {
@@ -155,11 +159,17 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
         });
     on.change(Event.PortClosed.class, (it, _, _) -> serving.remove(it.member()));
     on.report(Event.StallChanged.class, (it, now, out) -> changed(it.stall(), now, out));
-    // Of these two events only the consequences count, which advance() finds.
+    // Of these three events only the consequences count, which advance() finds.
     on.report(
         Event.ProbeAnswered.class,
-        (it, now, out) -> {
-          answered(it, now, out);
+        (it, _, out) -> {
+          witnessAnswered(it.link(), out);
+          return false;
+        });
+    on.report(
+        Event.HostsProbed.class,
+        (_, _, out) -> {
+          silent.values().forEach(peer -> takeReplies(peer, out));
           return false;
         });
     on.report(
@@ -196,7 +206,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     long sinceNanos = nowNanos - stall.silentNanos();
     SilentPeer peer;
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
-      peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
+      peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
       peer.unclaimed.addAll(peer.stalled ? table.unclaimedBy(peer.node, nowNanos) : Set.of());
       peer.sinceNanos = sinceNanos;
@@ -227,7 +237,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   }
 
   /** Begins to follow a peer whose heartbeat is late. */
-  private SilentPeer watch(MemberId member, long sinceNanos, long nowNanos) {
+  private SilentPeer watch(MemberId member, long sinceNanos) {
     // The speaker may have run for up to an interval after its last heartbeat.
     var peer =
         new SilentPeer(
@@ -238,30 +248,28 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
       Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
       host = new DescribedHost(peer.node, macs, linkChecks.addressesOf(peer.node));
     }
-    peer.monitor(host, step.probeGapNanos(), step.listening().at(nowNanos));
+    peer.probe(host, step.probeGapNanos());
     return peer;
   }
 
-  private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
-    if (outage != null && outage.endIfAnswered(reply.link()) && !silent.isEmpty()) {
+  private void witnessAnswered(String link, StepEffects out) {
+    if (outage != null && outage.endIfAnswered(link) && !silent.isEmpty()) {
       out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
     }
-    for (SilentPeer peer : silent.values()) {
-      HostMonitor monitor = peer.monitors.get(reply.link());
-      boolean first = monitor != null && monitor.mac() == null;
-      if (monitor == null || !monitor.answered(reply, step.listening().at(nowNanos))) {
-        continue;
-      }
-      if (first) {
-        peer.macs.put(reply.link(), reply.mac());
-        // A switch with ARP suppression answers a broadcast for a dead host.
-        proxies.invalidate();
-        out.frame(new Effect.ProbeLink(reply.link(), reply.target(), reply.mac()));
-      } else if (!linkChecks.heartbeatsUseOtherLink(peer.node, reply.link())) {
-        // A reply on a second link must not hide that the cable of the heartbeats is cut.
-        out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
-      }
-    }
+  }
+
+  private void takeReplies(SilentPeer peer, StepEffects out) {
+    peer.watched.forEach(
+        (link, host) -> {
+          if (host.hasJustFoundMac()) {
+            // That is no sign of life yet: a switch with ARP suppression answers for a dead host.
+            peer.macs.put(link, Objects.requireNonNull(host.mac()));
+            proxies.invalidate();
+          } else if (host.hasJustReplied() && !linkChecks.heartbeatsUseOtherLink(peer.node, link)) {
+            // A reply on a second link must not hide that the cable of the heartbeats is cut.
+            out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
+          }
+        });
   }
 
   @Override
@@ -300,9 +308,12 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     serving.expire(nowNanos);
     if ((silent.isEmpty() && serving.all().isEmpty()) || now == null) {
       proxies.clear();
+      hosts.follow(List.of(), out);
       return;
     }
     review(now.draining(), nowNanos, out);
+    hosts.follow(
+        silent.values().stream().flatMap(it -> it.watched.values().stream()).toList(), out);
     proxies.update(elected, now, guard.isSparse(), nowNanos);
   }
 
@@ -329,7 +340,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     }
   }
 
-  /** Probes each silent peer's host, and revokes the graces that must end. */
+  /** Judges each silent peer's host, and revokes the graces that must end. */
   private void review(boolean draining, long nowNanos, StepEffects out) {
     boolean evicted =
         eviction.review(linkChecks.isUnheard(), guard.isSparse() && !draining, nowNanos);
@@ -352,8 +363,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
         proxies.invalidate();
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.REVOKE));
       }
-      reportSilentLinks(peer, nowNanos, out);
-      peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
+      reportSilentLinks(peer, out);
       // A late view leaves a crashed member here, although its successor may have claimed.
       boolean suspected = nodes.speaker(peer.member).isSuspected();
       if (peer.foreseeEviction(misses, suspected, nowNanos)) {
@@ -367,13 +377,13 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
    * peer, because a firewall may drop its pings. Without that wait, a standby replaces a slow but
    * fit owner in the script {@code lone-slow-owner-wakes-late}.
    */
-  private void reportSilentLinks(SilentPeer peer, long nowNanos, StepEffects out) {
+  private void reportSilentLinks(SilentPeer peer, StepEffects out) {
     boolean before = peer.linksSilent;
     peer.linksSilent =
         !terms.policy().hasGrace()
-            || peer.monitors.entrySet().stream()
+            || peer.watched.entrySet().stream()
                 .filter(on -> !linkChecks.heartbeatsUseOtherLink(peer.node, on.getKey()))
-                .allMatch(on -> on.getValue().hasMissed(2, step.listening().at(nowNanos)));
+                .allMatch(on -> on.getValue().misses() >= 2);
     if (peer.linksSilent && !before) {
       out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.LINKS_SILENT));
     }
@@ -386,9 +396,6 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     for (SilentPeer peer : silent.values()) {
       next = Instants.earlier(next, peer.neededNanos);
       next = Instants.earlier(next, peer.lastTimeoutNanos);
-      for (HostMonitor monitor : peer.monitors.values()) {
-        next = Instants.earlier(next, step.listening().when(monitor.deadlineNanos()));
-      }
     }
     return next;
   }

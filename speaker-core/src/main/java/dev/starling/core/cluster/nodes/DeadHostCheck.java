@@ -1,6 +1,7 @@
 package dev.starling.core.cluster.nodes;
 
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 
 /**
@@ -9,12 +10,12 @@ import dev.starling.core.step.time.Instants;
  * <p>While n1's speaker restarts, n2 answers in n1's name and probes n1's kernel. If n1 misses the
  * probes, n2 takes its IPs over. But suppose that n2's own port, or the switch, pauses for a
  * moment. The probes go unanswered too, and n2 would end the restart grace and replace a healthy
- * owner. So after two misses n2 also probes the <i>witness</i>, usually the router. n1 counts as
- * dead only if the witness has answered meanwhile; otherwise the count begins again. On a link
- * without an answering witness the missed probes alone decide. See {@code DeadHostCheckTest}.
+ * owner. So after a miss n2 also probes the <i>witness</i>, usually the router. n1 counts as dead
+ * only if the witness has answered meanwhile; otherwise the count begins again. On a link without
+ * an answering witness the missed probes alone decide. See {@code DeadHostCheckTest}.
  */
 final class DeadHostCheck {
-  /** One lost probe does not cost the gateway a request. */
+  /** The misses that must follow the witness's reply. One may be a lost frame. */
   private static final int MISSES = 2;
 
   /** A witness that has just fallen silent still counts: the proxy may be cut off unawares. */
@@ -28,7 +29,7 @@ final class DeadHostCheck {
   private boolean witnessCounted;
 
   /** The probes that were sent before the witness answered. An outage may have ended just then. */
-  private int doubtful;
+  private long doubtful;
 
   /** Whether the witness has been probed, because the host has missed probes. */
   boolean isRunning() {
@@ -42,7 +43,7 @@ final class DeadHostCheck {
    */
   void review(
       String link,
-      HostMonitor monitor,
+      WatchedHost host,
       KernelProbes.Witnesses witnesses,
       boolean cutOff,
       int limit,
@@ -55,21 +56,21 @@ final class DeadHostCheck {
     witnessCounted = counts;
     boolean witnessed =
         witnessedUntilNanos != Instants.NEVER && !Instants.hasCome(witnessedUntilNanos, nowNanos);
-    if (monitor.unanswered() < MISSES) {
+    if (host.misses() == 0) {
       askedNanos = Instants.NEVER;
     } else if (!isRunning() && witnessed && !witnesses.links().witnesses(link).isEmpty()) {
       askedNanos = nowNanos;
       witnesses.links().ask(link, out);
     }
     boolean answered = isRunning() && witnesses.links().hasReplySince(link, askedNanos);
-    doubtful = answered ? doubtful : monitor.unanswered();
-    if (!monitor.isSilent(answered ? Math.max(limit, doubtful + MISSES) : limit, nowNanos)) {
+    doubtful = answered ? doubtful : host.misses() + 1;
+    if (host.misses() < (answered ? Math.max(limit, doubtful + MISSES) : limit)) {
       hostIsDead = false;
       return;
     }
     hostIsDead = answered || !witnessed;
     if (!hostIsDead) {
-      monitor.resetMisses();
+      host.forgive();
     }
   }
 

@@ -1,15 +1,17 @@
 package dev.starling.core.cluster.nodes;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.Event;
 import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.hosts.ProbeOrder;
+import dev.starling.core.step.hosts.ProbeTarget;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Delays;
-import dev.starling.core.step.time.Instants;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While n1's speaker restarts, n2 answers for n1's IPs with n1's MAC address. If n1 loses its
  * power in that time, no heartbeat can reveal it, and n2 would send clients to a dead host until
- * the grace ends. So n2 probes n1 on each link on which it answers for it ({@link HostMonitor}), or
- * by ICMP echo if a provider routes the IPs ({@link EchoMonitor}). Silence on one link ends the
- * grace, unless n2's own outage explains it ({@link DeadHostCheck}). {@code
+ * the grace ends. So n2 probes n1 by ARP or NDP on each link on which it answers for it. If a
+ * provider routes the IPs, the two may share no segment, and n2 uses ICMP echo ({@code
+ * ProviderSimTest.echoFindsAHostThatDiesInItsRestartGrace}). Silence on one link ends the grace,
+ * unless n2's own outage explains it ({@link DeadHostCheck}). {@code
  * RestartSimTest.aPowerCutDuringTheGraceCostsNoMoreThanAnyOther} shows that.
  *
  * <p>Times are those of the {@code ListeningClock}, which leaves out the time in which the loop was
@@ -29,12 +32,17 @@ public final class KernelProbes {
   /** This host's links, and a test whether the link checks have a witness that answers on one. */
   public record Witnesses(OwnLinks links, Predicate<String> answerOn) {}
 
-  private record OnLink(HostMonitor monitor, DeadHostCheck check) {}
+  private static final long ECHO_NANOS = 50_000_000L;
+
+  /** Half a second on top of the timeout, because a routed path loses packets in bursts. */
+  private static final int SPARE_ECHOES = 10;
+
+  private record OnLink(WatchedHost host, DeadHostCheck check) {}
 
   private final SortedMap<String, OnLink> links = new TreeMap<>();
 
   /** Replaces the links if this speaker would take over only IPs that a provider routes. */
-  private final EchoMonitor echo = new EchoMonitor();
+  private @Nullable WatchedHost echo;
 
   private boolean dead;
 
@@ -43,40 +51,33 @@ public final class KernelProbes {
   /**
    * Probes on exactly these links from now on, or by ICMP echo if there is none and {@code routed}.
    */
-  public void use(Departure host, Set<String> names, boolean routed, long nowNanos) {
+  public void use(Departure host, Set<String> names, boolean routed) {
     links.keySet().retainAll(names);
     host.addresses()
         .forEach(
             (link, target) -> {
               if (names.contains(link) && !links.containsKey(link)) {
-                var monitor =
-                    new HostMonitor(link, target, host.macs(), Delays.PROBE_GAP_NANOS, nowNanos);
-                links.put(link, new OnLink(monitor, new DeadHostCheck()));
+                var watched =
+                    WatchedHost.inGrace(link, target, host.macs(), Delays.PROBE_GAP_NANOS);
+                links.put(link, new OnLink(watched, new DeadHostCheck()));
               }
             });
-    echo.enable(names.isEmpty() && routed, nowNanos);
+    if (!names.isEmpty() || !routed) {
+      echo = null;
+    } else if (echo == null) {
+      var pace = new ProbeOrder.Pace(ECHO_NANOS, ECHO_NANOS);
+      echo = new WatchedHost(new ProbeTarget.Routed(host.node()), pace);
+    }
   }
 
-  /** Sends the probes that are due. */
-  public void probe(String node, long nowNanos, StepEffects out) {
-    links.values().forEach(each -> each.monitor.probe(nowNanos, out));
-    echo.probe(node, nowNanos, out);
-  }
-
-  /** Takes a reply, and returns whether it is the host's. */
-  public boolean answered(Event.ProbeAnswered reply, long nowNanos) {
-    OnLink on = links.get(reply.link());
-    return on != null && on.monitor.answered(reply, nowNanos);
-  }
-
-  public void echoed() {
-    echo.resetMisses();
+  public Stream<WatchedHost> watched() {
+    return Stream.concat(links.values().stream().map(OnLink::host), Stream.ofNullable(echo));
   }
 
   /** Returns the MAC address that has answered on the link, or null. */
   public @Nullable MacAddress macOn(String link) {
     OnLink on = links.get(link);
-    return on == null ? null : on.monitor.mac();
+    return on == null ? null : on.host.mac();
   }
 
   /**
@@ -92,14 +93,14 @@ public final class KernelProbes {
       long timeoutNanos,
       long nowNanos,
       StepEffects out) {
-    if (cutOff) {
-      echo.resetMisses();
+    if (cutOff && echo != null) {
+      echo.forgive();
     }
-    dead = echo.isSilent(timeoutNanos);
+    dead = echo != null && echo.misses() >= timeoutNanos / ECHO_NANOS + SPARE_ECHOES;
     for (var each : links.entrySet()) {
       String link = each.getKey();
       OnLink on = each.getValue();
-      on.check.review(link, on.monitor, witnesses, cutOff, misses, nowNanos, out);
+      on.check.review(link, on.host, witnesses, cutOff, misses, nowNanos, out);
       dead |= on.check.isHostDead();
     }
   }
@@ -109,24 +110,9 @@ public final class KernelProbes {
     return dead;
   }
 
-  /** Whether a probe has had its time and no reply. */
-  public boolean hasMissed(long nowNanos) {
-    return echo.hasMissed(nowNanos)
-        || links.values().stream().anyMatch(it -> it.monitor.isSilent(1, nowNanos));
-  }
-
   /** Whether the host has missed a probe since its last reply, so that a verdict may follow. */
   public boolean isInDoubt() {
-    return echo.isInDoubt()
-        || links.values().stream()
-            .anyMatch(it -> it.monitor.unanswered() > 1 || it.check.isRunning());
-  }
-
-  public long deadlineNanos() {
-    long next = echo.deadlineNanos();
-    for (OnLink each : links.values()) {
-      next = Instants.earlier(next, each.monitor.deadlineNanos());
-    }
-    return next;
+    return watched().anyMatch(host -> host.misses() > 0)
+        || links.values().stream().anyMatch(it -> it.check.isRunning());
   }
 }

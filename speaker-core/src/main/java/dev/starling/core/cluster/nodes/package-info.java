@@ -6,8 +6,8 @@
  * with its host's addresses, its speakers and its {@code Restart}. ARCHITECTURE.md draws the
  * states.
  *
- * <p>{@code KernelProbes}, {@code HostMonitor}, {@code EchoMonitor} and {@code DeadHostCheck} find
- * out whether the host of a silent speaker still runs.
+ * <p>{@code KernelProbes} and {@code DeadHostCheck} judge whether the host of a restarting speaker
+ * still runs.
  */
 @NullMarked
 package dev.starling.core.cluster.nodes;

@@ -51,9 +51,6 @@ public sealed interface KernelReport {
   /** A tool prepares a move, and waits for a new {@code PathStatus.Check}. */
   public record CheckWanted() implements KernelReport {}
 
-  /** Whether each host has answered its last probe. A silent host is probed every 100 ms. */
-  public record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}
-
   /**
    * The {@link ActiveActive} IPs for which the kernel still has an earlier speaker's ring, for at
    * least {@link #LIFETIME}; reported before the first {@link Support}.

@@ -21,18 +21,12 @@ public sealed interface KernelRequest {
       implements KernelRequest {}
 
   /**
-   * Keep counting these IPs' connections and probing these hosts. Replaces the last request.
+   * Keep counting these IPs' connections. Replaces the last request.
    *
    * @param failing the counted IPs whose checks fail: reset the connections that their server does
    *     not read
    */
-  public record Watch(Set<ServiceIp> counted, Set<Neighbour> probed, Set<ServiceIp> failing)
-      implements KernelRequest {
-    /** A request while all checks pass. */
-    public Watch(Set<ServiceIp> counted, Set<Neighbour> probed) {
-      this(counted, probed, Set.of());
-    }
-  }
+  public record Watch(Set<ServiceIp> counted, Set<ServiceIp> failing) implements KernelRequest {}
 
   /**
    * Send these probes and count these IPs' connections, then report {@link

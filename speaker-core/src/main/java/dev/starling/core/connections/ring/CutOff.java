@@ -72,7 +72,7 @@ public final class CutOff {
     boolean unproven = hasSession && lost > 1 && nowNanos - viewNanos < HOLD_NANOS;
     boolean unrouted = hadSession && !hasSession;
     cutOff = isolated || (alone && (unproven || unrouted) && !silence.anyAnswers());
-    silence.doubt(cutOff);
+    silence.doubt(cutOff, nowNanos);
     if (cutOff || was) {
       lastNanos = nowNanos;
       peers.prolong(nowNanos);

@@ -1,9 +1,17 @@
 package dev.starling.core.connections.ring;
 
 import dev.starling.core.connections.requests.Neighbour;
-import java.util.HashMap;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.ProbeOrder;
+import dev.starling.core.step.hosts.ProbeTarget;
+import dev.starling.core.step.hosts.WatchedHost;
+import dev.starling.core.step.time.Instants;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides from ARP and NDP probes which hosts are dead. The group only knows whether a
@@ -25,57 +33,82 @@ public final class HostSilence {
 
   private static final int MISSES_MIN = 10;
 
-  private static final class Probes {
-    long sinceNanos;
-    int misses;
-    boolean silent;
-    boolean answered;
+  private static final ProbeOrder.Pace PACE = new ProbeOrder.Pace(100_000_000L, 400_000_000L);
 
-    Probes(long nowNanos) {
-      sinceNanos = nowNanos;
+  /** What the probes of a host on one link show. */
+  private enum Verdict {
+    UNKNOWN,
+    ANSWERS,
+    /** It has missed enough probes, but the wait is not over. */
+    MISSING,
+    SILENT
+  }
+
+  private static final class Probes {
+    final WatchedHost host;
+    Verdict verdict = Verdict.UNKNOWN;
+
+    /** When the first of the missed probes left; never if none is missed. */
+    long sinceNanos = Instants.NEVER;
+
+    /** An echo's reply counts too, because a false silence resets live connections. */
+    Probes(Neighbour at) {
+      var target =
+          new ProbeTarget.OnLink(at.link(), at.address(), /* macs= */ null, /* echo= */ true);
+      host = new WatchedHost(target, PACE);
+    }
+
+    /** Returns whether the verdict has changed. */
+    boolean judge(long nowNanos) {
+      if (host.misses() == 0 || host.hasJustReplied()) {
+        sinceNanos = Instants.NEVER;
+      } else if (sinceNanos == Instants.NEVER) {
+        sinceNanos = nowNanos - PACE.waitNanos();
+      }
+      Verdict before = verdict;
+      if (host.misses() < MISSES_MIN || sinceNanos == Instants.NEVER) {
+        verdict = host.answers() ? Verdict.ANSWERS : Verdict.UNKNOWN;
+      } else {
+        verdict = nowNanos - sinceNanos >= WAIT_NANOS ? Verdict.SILENT : Verdict.MISSING;
+      }
+      return verdict != before;
     }
   }
 
-  private final Map<Neighbour, Probes> watched = new HashMap<>();
+  private final Map<Neighbour, Probes> watched = new LinkedHashMap<>();
+  private final HostEvidence.Reader reader;
   private boolean doubted;
 
-  void watch(Set<Neighbour> hosts, long nowNanos) {
-    watched.keySet().retainAll(hosts);
-    hosts.forEach(host -> watched.computeIfAbsent(host, _ -> new Probes(nowNanos)));
+  public HostSilence(HostEvidence evidence) {
+    reader = evidence.newReader();
   }
 
-  /** Records a round of probes, and returns whether a verdict has changed. */
-  public boolean probed(Map<Neighbour, Boolean> answered, long nowNanos) {
+  void watch(Set<Neighbour> hosts, StepEffects out) {
+    watched.keySet().retainAll(hosts);
+    hosts.forEach(host -> watched.computeIfAbsent(host, Probes::new));
+    reader.follow(watched.values().stream().map(it -> it.host).toList(), out);
+  }
+
+  /** Reads the results of the last probes, and returns whether a verdict has changed. */
+  public boolean probed(long nowNanos) {
     boolean changed = false;
-    boolean anyAnswered = anyAnswers();
-    boolean allSilent = areAllSilent();
-    for (var each : answered.entrySet()) {
-      Probes probes = watched.get(each.getKey());
-      if (probes != null) {
-        probes.sinceNanos = probes.misses == 0 ? nowNanos : probes.sinceNanos;
-        probes.misses = each.getValue() ? 0 : Math.min(probes.misses + 1, MISSES_MIN);
-        boolean silent = probes.misses == MISSES_MIN && nowNanos - probes.sinceNanos >= WAIT_NANOS;
-        changed |= silent != probes.silent;
-        probes.silent = silent;
-        probes.answered = each.getValue();
-      }
+    for (Probes probes : watched.values()) {
+      changed |= probes.judge(nowNanos);
     }
-    return changed || anyAnswered != anyAnswers() || allSilent != areAllSilent();
+    return changed;
   }
 
   /** Suspends the verdicts while this node's own port may explain them, and then restarts them. */
-  void doubt(boolean now) {
+  void doubt(boolean now, long nowNanos) {
     if (doubted && !now) {
-      for (Probes probes : watched.values()) {
-        probes.misses = 0;
-        probes.silent = false;
-      }
+      watched.values().forEach(it -> it.host.forgive());
+      var _ = probed(nowNanos);
     }
     doubted = now;
   }
 
   boolean anyAnswers() {
-    return watched.values().stream().anyMatch(it -> it.answered);
+    return watched.values().stream().anyMatch(it -> it.verdict == Verdict.ANSWERS);
   }
 
   /**
@@ -83,31 +116,34 @@ public final class HostSilence {
    * their wait, because a node that is cut off changes its view later than they do.
    */
   boolean areAllSilent() {
-    return !watched.isEmpty() && watched.values().stream().allMatch(it -> it.misses == MISSES_MIN);
+    return !watched.isEmpty()
+        && watched.values().stream()
+            .allMatch(it -> it.verdict == Verdict.MISSING || it.verdict == Verdict.SILENT);
   }
 
   boolean answers(String node) {
-    return watched.entrySet().stream()
-        .anyMatch(it -> it.getValue().answered && it.getKey().node().equals(node));
+    return verdicts(it -> it.node().equals(node)).contains(Verdict.ANSWERS);
   }
 
   boolean isSilent(String node, String link) {
     return !doubted
-        && watched.entrySet().stream()
-            .anyMatch(
-                it ->
-                    it.getValue().silent
-                        && it.getKey().node().equals(node)
-                        && it.getKey().link().equals(link));
+        && verdicts(it -> it.node().equals(node) && it.link().equals(link))
+            .contains(Verdict.SILENT);
   }
 
   /** Whether the host is probed, and answers on no link. */
   boolean isDead(String node) {
-    return !doubted
-        && watched.entrySet().stream()
-            .filter(it -> it.getKey().node().equals(node))
-            .map(it -> it.getValue().silent)
-            .reduce(Boolean::logicalAnd)
-            .orElse(false);
+    return !doubted && verdicts(it -> it.node().equals(node)).equals(EnumSet.of(Verdict.SILENT));
+  }
+
+  private Set<Verdict> verdicts(Predicate<Neighbour> of) {
+    Set<Verdict> found = EnumSet.noneOf(Verdict.class);
+    watched.forEach(
+        (host, probes) -> {
+          if (of.test(host)) {
+            found.add(probes.verdict);
+          }
+        });
+    return found;
   }
 }

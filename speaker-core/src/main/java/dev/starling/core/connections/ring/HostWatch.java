@@ -8,7 +8,7 @@ import dev.starling.core.connections.requests.Neighbour;
 import dev.starling.core.step.StepEffects;
 import dev.starling.election.ServiceIp;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the kernel's edge which hosts to probe, and whose connections to count.
+ * Decides which hosts are probed, and whose connections the kernel's edge counts.
  *
  * <p>Suppose that n1 drains an IP that n2 owns. n1 must count its connections to the IP, or the
  * drain would always take its whole time. n2 must probe n1's host: if n1 loses power, n2 would
@@ -44,7 +44,6 @@ public final class HostWatch {
       KernelReport.Support support,
       Set<ServiceIp> draining,
       Predicate<ServiceIp> failing,
-      long nowNanos,
       StepEffects out) {
     Set<String> nodes = new TreeSet<>();
     peers.absent().forEach(each -> nodes.add(each.node));
@@ -56,7 +55,7 @@ public final class HostWatch {
                 nodes.add(peer);
               }
             });
-    Set<Neighbour> hosts = new HashSet<>();
+    Set<Neighbour> hosts = new LinkedHashSet<>();
     for (String peer : nodes) {
       support
           .cards()
@@ -66,10 +65,10 @@ public final class HostWatch {
                       .min(Comparator.comparing(ServiceIp::isIpv6))
                       .ifPresent(address -> hosts.add(new Neighbour(peer, link, address))));
     }
-    silence.watch(hosts, nowNanos);
+    silence.watch(hosts, out);
     var next =
         new KernelRequest.Watch(
-            draining, hosts, draining.stream().filter(failing).collect(Collectors.toSet()));
+            draining, draining.stream().filter(failing).collect(Collectors.toSet()));
     if (!next.equals(watch)) {
       watch = next;
       out.send(new Effect.AskKernel(next));

@@ -8,9 +8,13 @@ import dev.starling.core.Event;
 import dev.starling.core.cluster.nodes.KernelProbes.Witnesses;
 import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.Observation;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,11 +52,13 @@ class DeadHostCheckTest {
     links.addressed(new Event.LinkAddressed("eth0", List.of(), witnesses));
     var evidence = new Witnesses(links, _ -> !witnesses.isEmpty());
     var check = new DeadHostCheck();
-    var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS, 0);
+    var host = WatchedHost.inGrace("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS);
+    var hosts = new HostEvidence();
+    hosts.newReader().follow(List.of(host), new StepEffects());
     for (int probes = 0; probes < 200; probes++) {
       long now = probes * Delays.PROBE_GAP_NANOS;
       var out = new StepEffects();
-      check.review("eth0", monitor, evidence, /* cutOff= */ false, MISSES, now, out);
+      check.review("eth0", host, evidence, /* cutOff= */ false, MISSES, now, out);
       if (check.isHostDead()) {
         return probes;
       }
@@ -60,7 +66,7 @@ class DeadHostCheckTest {
         var when = new OwnLinks.Reply(now - ageNanos, now - ageNanos);
         links.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC), when);
       }
-      monitor.probe(now, out);
+      hosts.observed(new Event.HostsProbed(Map.of(1L, new Observation(null, 0, probes + 1))));
     }
     return null;
   }

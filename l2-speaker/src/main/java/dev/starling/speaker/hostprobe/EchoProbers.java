@@ -1,4 +1,4 @@
-package dev.starling.speaker.announce.link;
+package dev.starling.speaker.hostprobe;
 
 import dev.starling.arpndp.link.EchoSocket;
 import dev.starling.membership.HostProber;

@@ -1,4 +1,4 @@
-package dev.starling.speaker.connections.kernel;
+package dev.starling.speaker.routine;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

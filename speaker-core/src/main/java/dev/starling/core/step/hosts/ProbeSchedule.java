@@ -1,0 +1,188 @@
+package dev.starling.core.step.hosts;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when each host is probed, and whether a probe has had its reply.
+ *
+ * <p>In each turn, the thread that runs it reads the clock, passes on all replies that wait in its
+ * sockets, calls {@link #judge}, and sends the probes that are {@link #due}. So a miss is a probe
+ * that has really left and has had its full time. A thread that is late or paused can delay a
+ * verdict, but not cause one.
+ *
+ * <p>A switch with ARP suppression answers a broadcast for a dead host. So a broadcast only finds
+ * the MAC address, and the other probes are unicasts to it. See {@code ProbeScheduleTest}.
+ */
+public final class ProbeSchedule {
+  /**
+   * The first look for the reply of a host that has missed no probe. Each further look doubles the
+   * time, so that a reply is noticed soon although no thread blocks on a socket.
+   */
+  private static final long FIRST_LOOK_NANOS = 1_000_000L;
+
+  /** Among the misses of a host whose cards are unknown, each fifth looks for a new MAC address. */
+  private static final int BROADCAST_EVERY = 5;
+
+  /**
+   * A probe to send.
+   *
+   * @param to the destination of its ARP request or solicitation; null for a broadcast
+   */
+  public record Probe(long id, ProbeTarget target, @Nullable MacAddress to) {}
+
+  private final Map<Long, Series> series = new LinkedHashMap<>();
+
+  /** Replaces the orders. The first probe of a new one is due at once. */
+  public void order(List<ProbeOrder> orders, long nowNanos) {
+    series.keySet().retainAll(orders.stream().map(ProbeOrder::id).toList());
+    orders.forEach(order -> series.computeIfAbsent(order.id(), _ -> new Series(order, nowNanos)));
+  }
+
+  /** Takes an ARP reply or a neighbour advertisement. */
+  public void replied(String link, ServiceIp ip, MacAddress mac) {
+    for (Series each : series.values()) {
+      if (each.order.target() instanceof ProbeTarget.OnLink on
+          && on.link().equals(link)
+          && on.ip().equals(ip)) {
+        each.replied(on, mac);
+      }
+    }
+  }
+
+  /** Takes the reply to the echo of an order. */
+  public void echoed(long id) {
+    Series each = series.get(id);
+    if (each != null) {
+      each.heard = each.isWaiting();
+    }
+  }
+
+  /** Ends the probes that have had a reply or their time, and returns what they show, by order. */
+  public Map<Long, Observation> judge(long nowNanos) {
+    Map<Long, Observation> news = new LinkedHashMap<>();
+    series.forEach(
+        (id, each) -> {
+          if (each.judge(nowNanos)) {
+            news.put(id, new Observation(each.mac, each.replies, each.misses));
+          }
+        });
+    return news;
+  }
+
+  /** Returns the probes to send. One that is not reported as {@link #sent} is tried again later. */
+  public List<Probe> due(long nowNanos) {
+    List<Probe> probes = new ArrayList<>();
+    for (Series each : series.values()) {
+      if (!each.isWaiting() && Instants.hasCome(each.dueNanos, nowNanos)) {
+        each.dueNanos = nowNanos + each.order.pace().restNanos();
+        probes.add(new Probe(each.order.id(), each.order.target(), each.destination()));
+      }
+    }
+    return probes;
+  }
+
+  /** Records that a probe has left. Its time runs from now. */
+  public void sent(Probe probe, long nowNanos) {
+    Series each = series.get(probe.id());
+    if (each != null) {
+      each.sentNanos = nowNanos;
+      each.unicast = probe.to() != null;
+      each.dueNanos = each.nextLookNanos(nowNanos);
+    }
+  }
+
+  /** Returns when the next turn is due, or {@link Instants#NEVER}. */
+  public long deadlineNanos() {
+    long next = Instants.NEVER;
+    for (Series each : series.values()) {
+      next = Instants.earlier(next, each.dueNanos);
+    }
+    return next;
+  }
+
+  /** The probes of one order. */
+  private static final class Series {
+    final ProbeOrder order;
+    @Nullable MacAddress mac;
+    long replies;
+    long misses;
+
+    /** When the next probe is due, or the next look for the reply to one that has left. */
+    long dueNanos;
+
+    /** When the probe left that waits for its reply; never if there is none. */
+    long sentNanos = Instants.NEVER;
+
+    boolean unicast;
+    boolean heard;
+    boolean foundMac;
+
+    Series(ProbeOrder order, long nowNanos) {
+      this.order = order;
+      dueNanos = nowNanos;
+    }
+
+    boolean isWaiting() {
+      return sentNanos != Instants.NEVER;
+    }
+
+    /**
+     * A host with known cards keeps the address that has answered first, because another of its
+     * cards on the segment would hide that this one is dead. Any other host may change its address,
+     * as at the failover of a bond.
+     */
+    @Nullable MacAddress destination() {
+      boolean searches =
+          order.target() instanceof ProbeTarget.OnLink on
+              && on.macs() == null
+              && misses % BROADCAST_EVERY == BROADCAST_EVERY - 1;
+      return searches ? null : mac;
+    }
+
+    void replied(ProbeTarget.OnLink on, MacAddress from) {
+      if (!isWaiting() || foundMac || !from.isUnicast()) {
+        return;
+      }
+      Set<MacAddress> cards = on.macs();
+      if (from.equals(mac)) {
+        heard |= unicast;
+      } else if (cards == null || (mac == null && cards.contains(from))) {
+        mac = from;
+        heard = true;
+        foundMac = !unicast;
+      }
+    }
+
+    /** Returns whether a probe has ended. A unicast follows the reply to a broadcast at once. */
+    boolean judge(long nowNanos) {
+      if (!isWaiting()) {
+        return false;
+      }
+      if (!heard && nowNanos - sentNanos < order.pace().waitNanos()) {
+        dueNanos = Instants.hasCome(dueNanos, nowNanos) ? nextLookNanos(nowNanos) : dueNanos;
+        return false;
+      }
+      replies += heard ? 1 : 0;
+      misses = heard ? 0 : misses + 1;
+      dueNanos = nowNanos + (heard && !foundMac ? order.pace().restNanos() : 0);
+      sentNanos = Instants.NEVER;
+      heard = false;
+      foundMac = false;
+      return true;
+    }
+
+    long nextLookNanos(long nowNanos) {
+      long endNanos = sentNanos + order.pace().waitNanos();
+      long lookNanos = nowNanos + Math.max(FIRST_LOOK_NANOS, nowNanos - sentNanos);
+      return misses == 0 ? Instants.earlier(lookNanos, endNanos) : endNanos;
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package dev.starling.core.step.hosts;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A peer's host, and the way in which it is probed. */
+public sealed interface ProbeTarget {
+  /**
+   * An address on one of this node's links, probed by ARP or NDP, which firewalls pass.
+   *
+   * @param macs those of the host's cards, so that a router with proxy ARP cannot answer for a dead
+   *     host; null if they are unknown
+   * @param echo whether an ICMP echo goes with each probe, and its reply counts too
+   */
+  record OnLink(String link, ServiceIp ip, @Nullable Set<MacAddress> macs, boolean echo)
+      implements ProbeTarget {}
+
+  /** The address of a peer in the settings, probed by ICMP echo, which crosses routers. */
+  record Routed(String node) implements ProbeTarget {}
+}
