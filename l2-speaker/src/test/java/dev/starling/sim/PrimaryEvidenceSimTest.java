@@ -330,6 +330,19 @@ class PrimaryEvidenceSimTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aSwitchWithArpSuppressionDoesNotKeepADeadPrimary(int hosts) {
+    run(
+        hosts,
+        run -> {
+          run.player().cluster.network.suppressesArp = true;
+          run.play("power FIRST for 20s\nwait 4s");
+          assertThat(run.serving()).hasSize(1).doesNotContain(run.first());
+          run.passFaults(25);
+        });
+  }
+
   @Test
   void aSpeakerWithoutAStateFolderSaysSo() {
     run(

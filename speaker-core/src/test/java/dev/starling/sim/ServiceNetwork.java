@@ -65,6 +65,9 @@ final class ServiceNetwork {
 
   int broadcasts;
 
+  /** Whether the switch answers broadcast requests for each host, also for a dead one. */
+  boolean suppressesArp;
+
   private final Cluster cluster;
   private final SplittableRandom random;
   private final Path[] paths;
@@ -208,7 +211,7 @@ final class ServiceNetwork {
     }
     probes++;
     broadcasts += probe.mac() == null ? 1 : 0;
-    MacAddress mac = macAnswering(from, probe.target());
+    MacAddress mac = macAnswering(from, probe.target(), probe.mac() == null);
     boolean lost = random.nextDouble() >= Math.pow(1 - cluster.loss, 2);
     if (mac != null && !lost) {
       var reply = new Event.ProbeAnswered(probe.link(), probe.target(), mac);
@@ -218,7 +221,7 @@ final class ServiceNetwork {
   }
 
   /** Returns who answers a node's ARP request for an address, or null. */
-  @Nullable MacAddress macAnswering(SimNode from, ServiceIp target) {
+  @Nullable MacAddress macAnswering(SimNode from, ServiceIp target, boolean broadcast) {
     if (!from.linkUp) {
       return null;
     }
@@ -226,7 +229,7 @@ final class ServiceNetwork {
       return target.equals(GUEST) || reachesClient(from.index) ? NEIGHBOUR_MAC : null;
     }
     for (SimNode peer : cluster.nodes.reversed()) {
-      if (target.equals(addressOf(peer.index)) && answers(peer.index, from.index)) {
+      if (target.equals(addressOf(peer.index)) && (answers(peer.index, from.index) || (broadcast && suppressesArp))) {
         return MacAddress.parse(cluster.segment.macOf(peer.index)).orElseThrow();
       }
     }

@@ -75,7 +75,7 @@ final class SimHostProbes {
         }
       }
       case ProbeTarget.OnLink on -> {
-        MacAddress mac = answering(from, on);
+        MacAddress mac = answering(from, on, probe.to());
         if (mac != null) {
           reply(edge, () -> edge.schedule.replied(on.link(), on.ip(), mac));
         }
@@ -89,10 +89,10 @@ final class SimHostProbes {
   }
 
   /** The cards of the rings have addresses of their own, and only their probes ask for an echo. */
-  private @Nullable MacAddress answering(SimNode from, ProbeTarget.OnLink on) {
-    return on.echo()
+  private @Nullable MacAddress answering(SimNode from, ProbeTarget.OnLink on, @Nullable MacAddress to) {
+    return on.proof() == ProbeTarget.Proof.ANY_CARD_OR_ECHO
         ? cluster.connections.macAnswering(from, on.ip())
-        : cluster.network.macAnswering(from, on.ip());
+        : cluster.network.macAnswering(from, on.ip(), to == null);
   }
 
   private void reply(Edge edge, Runnable read) {

@@ -135,7 +135,7 @@ public final class HostProbes {
 
   private boolean solicit(ProbingCard card, ProbeTarget.OnLink on, ProbeSchedule.Probe probe) {
     HostProbeSockets open = socketsFor(on.link(), card, on.ip());
-    if (on.echo()) {
+    if (on.proof() == ProbeTarget.Proof.ANY_CARD_OR_ECHO) {
       open.ping(on.ip(), probe.id());
     }
     return open.solicit(on.ip(), probe.to());

@@ -98,7 +98,7 @@ public final class Primaries implements ElectionPart, FieldSource {
     this.step = step;
     this.local = local;
     this.around = around;
-    probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks, step.ownLinks());
+    probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks, step.ownLinks(), step.hosts());
     peers = new KnownPeers(step, local.members(), probes);
     terms = new StoredTerms(step.node());
     fences = new Fences(step.node());
@@ -114,7 +114,7 @@ public final class Primaries implements ElectionPart, FieldSource {
 
     // The replies to probes wait for the next tick.
     on.report(
-        Event.ProbeAnswered.class,
+        Event.HostsProbed.class,
         (it, now, _) -> {
           probes.record(it, now);
           return false;

@@ -19,6 +19,7 @@ import java.util.Map;
  * <ul>
  *   <li>{@code StallGrace} and {@code RestartGrace} let an IP move within the failure timeout.
  *   <li>{@code HostSilence} has connections reset, and waits 2 s.
+ *   <li>{@code PrimaryHostProbe} lets a standby be promoted, and waits {@code takeoverDelay}.
  * </ul>
  */
 public final class HostEvidence {

@@ -28,7 +28,7 @@ public final class ProbeSchedule {
    */
   private static final long FIRST_LOOK_NANOS = 1_000_000L;
 
-  /** Among the misses of a host whose cards are unknown, each fifth looks for a new MAC address. */
+  /** If any card of a silent host may answer, each fifth probe looks for a new MAC address. */
   private static final int BROADCAST_EVERY = 5;
 
   /**
@@ -134,15 +134,10 @@ public final class ProbeSchedule {
       return sentNanos != Instants.NEVER;
     }
 
-    /**
-     * A host with known cards keeps the address that has answered first, because another of its
-     * cards on the segment would hide that this one is dead. Any other host may change its address,
-     * as at the failover of a bond.
-     */
     @Nullable MacAddress destination() {
       boolean searches =
           order.target() instanceof ProbeTarget.OnLink on
-              && on.macs() == null
+              && on.proof() != ProbeTarget.Proof.SAME_CARD
               && misses % BROADCAST_EVERY == BROADCAST_EVERY - 1;
       return searches ? null : mac;
     }
@@ -154,7 +149,8 @@ public final class ProbeSchedule {
       Set<MacAddress> cards = on.macs();
       if (from.equals(mac)) {
         heard |= unicast;
-      } else if (cards == null || (mac == null && cards.contains(from))) {
+      } else if ((cards == null || cards.contains(from))
+          && (mac == null || on.proof() != ProbeTarget.Proof.SAME_CARD)) {
         mac = from;
         heard = true;
         foundMac = !unicast;

@@ -32,7 +32,7 @@ public final class WatchedHost {
   public static WatchedHost inGrace(
       String link, ServiceIp ip, Set<MacAddress> macs, long gapNanos) {
     return new WatchedHost(
-        new ProbeTarget.OnLink(link, ip, macs, /* echo= */ false),
+        new ProbeTarget.OnLink(link, ip, macs, ProbeTarget.Proof.SAME_CARD),
         new ProbeOrder.Pace(gapNanos, 2 * gapNanos));
   }
 

@@ -25,7 +25,8 @@ class ProbeScheduleTest {
   private long now;
 
   private void order(@Nullable Set<MacAddress> macs) {
-    var target = new ProbeTarget.OnLink("eth0", HOST, macs, /* echo= */ false);
+    var proof = macs == null ? ProbeTarget.Proof.ANY_CARD : ProbeTarget.Proof.SAME_CARD;
+    var target = new ProbeTarget.OnLink("eth0", HOST, macs, proof);
     schedule.order(List.of(new ProbeOrder(1, target, new ProbeOrder.Pace(10 * MS, 20 * MS))), now);
   }
 

@@ -1,5 +1,10 @@
 package dev.starling.core.absence.primary.probe;
 
+import java.util.LinkedHashMap;
+import java.util.Collection;
+import dev.starling.core.step.hosts.ProbeTarget;
+import dev.starling.core.step.hosts.ProbeOrder;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
@@ -38,12 +43,15 @@ public final class PrimaryHostProbe {
   /** A card behind a router counts as reachable until it has missed this many tests. */
   private static final int MISSES_MAX = 3;
 
+  private static final ProbeOrder.Pace PACE = new ProbeOrder.Pace(200_000_000L, 200_000_000L);
+
   private final TieLinks links;
   private @Nullable ServiceIp address;
   private @Nullable List<ProbedCard> cards;
   private Set<MacAddress> macs = Set.of();
   private final Map<ServiceIp, Integer> misses = new HashMap<>();
 
+  private Map<ProbeTarget, WatchedHost> watched = Map.of();
   private long hostSinceNanos;
   private long speakerSinceNanos;
   private long answersUntilNanos;
@@ -112,20 +120,36 @@ public final class PrimaryHostProbe {
     }
   }
 
-  /** A router with proxy ARP also answers for a dead host, but from its own MAC address. */
-  void neighbourAnswered(Event.ProbeAnswered reply, long nowNanos) {
-    if (macs.contains(reply.mac()) && has(reply.target())) {
+  /** Takes the results of the probes by ARP and NDP. */
+  void probed(long nowNanos) {
+    if (watched.values().stream().anyMatch(WatchedHost::hasJustReplied)) {
       hostHeard(nowNanos);
     }
   }
 
-  /** Probes each address. If no echo returns, it also tries ARP and the way through the witness. */
-  void probe(List<Long> messages, long nowNanos, List<Echo> echoes, StepEffects out) {
+  /**
+   * Returns the addresses to probe by ARP or NDP. A missing host needs that if no echo returns,
+   * because its firewall may drop them.
+   */
+  Collection<WatchedHost> watch(boolean missing, long nowNanos) {
+    Map<ProbeTarget, WatchedHost> next = new LinkedHashMap<>();
+    for (ServiceIp ip : missing && !hearsUs(nowNanos) ? targets() : Set.<ServiceIp>of()) {
+      TieLink link = links.linkTo(ip);
+      if (link != null) {
+        var target = new ProbeTarget.OnLink(link.name, ip, macs, ProbeTarget.Proof.ANY_CARD);
+        next.put(target, watched.getOrDefault(target, new WatchedHost(target, PACE)));
+      }
+    }
+    watched = next;
+    return next.values();
+  }
+
+  /** Sends echoes to each address. If none returns, it also tries the way through the witness. */
+  void probe(List<Long> messages, long nowNanos, List<Echo> echoes) {
     for (ServiceIp target : targets()) {
       messages.forEach(message -> echoes.add(new Echo(target, null, message, nowNanos)));
       TieLink link = hearsUs(nowNanos) ? null : links.linkTo(target);
       if (link != null) {
-        out.send(new Effect.ProbeLink(link.name, target, null));
         for (ServiceIp witness : link.witnesses()) {
           if (witness.isIpv6() == target.isIpv6()) {
             messages.forEach(

@@ -1,5 +1,7 @@
 package dev.starling.core.absence.primary.probe;
 
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
@@ -66,6 +68,10 @@ public final class PrimaryHostProbes {
       return leased && 2 * (present.size() + 1) > hosts;
     }
 
+    private boolean misses(String peer) {
+      return !leased || !present.contains(peer);
+    }
+
     private boolean isTied() {
       return leased && 2 * (present.size() + 1) == hosts;
     }
@@ -75,6 +81,7 @@ public final class PrimaryHostProbes {
   private final long signature;
 
   private final TieLinks links;
+  private final HostEvidence.Reader reader;
   private final SortedMap<String, PrimaryHostProbe> hosts = new TreeMap<>();
   private Map<String, ServiceIp> addresses = Map.of();
 
@@ -87,7 +94,8 @@ public final class PrimaryHostProbes {
   private int noticeRounds;
   private int nextNotice;
 
-  public PrimaryHostProbes(String node, LinkTable table, LinkChecks checks, OwnLinks own) {
+  public PrimaryHostProbes(String node, LinkTable table, LinkChecks checks, OwnLinks own, HostEvidence evidence) {
+    reader = evidence.newReader();
     signature = MemberId.hash(node);
     links = new TieLinks(table, checks, own);
   }
@@ -116,8 +124,7 @@ public final class PrimaryHostProbes {
         hosts.forEach((peer, host) -> host.locate(addresses.get(peer)));
       }
       case Event.PrimaryReported(PrimaryReport.EchoHeard echo) -> heard(echo, nowNanos);
-      case Event.ProbeAnswered reply when probing ->
-          hosts.values().forEach(host -> host.neighbourAnswered(reply, nowNanos));
+      case Event.HostsProbed _ -> hosts.values().forEach(host -> host.probed(nowNanos));
       default -> {}
     }
   }
@@ -165,6 +172,10 @@ public final class PrimaryHostProbes {
             host.restart(nowNanos);
           }
         });
+    List<WatchedHost> watched = new ArrayList<>();
+    hosts.forEach((peer, host) -> watched.addAll(host.watch(probing && group.misses(peer), nowNanos)));
+    reader.follow(watched, out);
+
     List<Echo> echoes = new ArrayList<>();
     boolean ticks = Instants.hasCome(tickNanos, nowNanos);
     if (ticks && probing) {
@@ -186,8 +197,8 @@ public final class PrimaryHostProbes {
       List<Long> messages = nextMessages();
       hosts.forEach(
           (peer, host) -> {
-            if (!group.leased || !group.present.contains(peer)) {
-              host.probe(messages, nowNanos, echoes, out);
+            if (group.misses(peer)) {
+              host.probe(messages, nowNanos, echoes);
               host.notifyOnLink(messages.subList(1, messages.size()), nowNanos, echoes);
             }
           });
