@@ -46,7 +46,7 @@ final class SimHostProbes {
             turn(node, edge);
           }
         };
-    cluster.timeline.in(nanos + cluster.loops.waitNanos(node), () -> cluster.whenAwake(node, turn));
+    cluster.timeline.in(nanos + cluster.loops.waitNanos(node, random), () -> cluster.whenAwake(node, turn));
   }
 
   private void turn(SimNode node, Edge edge) {
