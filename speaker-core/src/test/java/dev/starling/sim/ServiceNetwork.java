@@ -229,7 +229,8 @@ final class ServiceNetwork {
       return target.equals(GUEST) || reachesClient(from.index) ? NEIGHBOUR_MAC : null;
     }
     for (SimNode peer : cluster.nodes.reversed()) {
-      if (target.equals(addressOf(peer.index)) && (answers(peer.index, from.index) || (broadcast && suppressesArp))) {
+      if (target.equals(addressOf(peer.index))
+          && (answers(peer.index, from.index) || (broadcast && suppressesArp))) {
         return MacAddress.parse(cluster.segment.macOf(peer.index)).orElseThrow();
       }
     }

@@ -46,7 +46,8 @@ final class SimHostProbes {
             turn(node, edge);
           }
         };
-    cluster.timeline.in(nanos + cluster.loops.waitNanos(node, random), () -> cluster.whenAwake(node, turn));
+    cluster.timeline.in(
+        nanos + cluster.loops.waitNanos(node, random), () -> cluster.whenAwake(node, turn));
   }
 
   private void turn(SimNode node, Edge edge) {
@@ -89,7 +90,8 @@ final class SimHostProbes {
   }
 
   /** The cards of the rings have addresses of their own, and only their probes ask for an echo. */
-  private @Nullable MacAddress answering(SimNode from, ProbeTarget.OnLink on, @Nullable MacAddress to) {
+  private @Nullable MacAddress answering(
+      SimNode from, ProbeTarget.OnLink on, @Nullable MacAddress to) {
     return on.proof() == ProbeTarget.Proof.ANY_CARD_OR_ECHO
         ? cluster.connections.macAnswering(from, on.ip())
         : cluster.network.macAnswering(from, on.ip(), to == null);

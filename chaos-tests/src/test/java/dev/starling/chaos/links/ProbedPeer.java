@@ -35,7 +35,8 @@ final class ProbedPeer implements HostProbes.Network, AutoCloseable {
   }
 
   private static ProbeOrder order(long id, ServiceIp ip) {
-    return new ProbeOrder(id, new ProbeTarget.OnLink("eth0", ip, null, ProbeTarget.Proof.ANY_CARD_OR_ECHO), PACE);
+    return new ProbeOrder(
+        id, new ProbeTarget.OnLink("eth0", ip, null, ProbeTarget.Proof.ANY_CARD_OR_ECHO), PACE);
   }
 
   /** Waits until both families have had this many further replies. */

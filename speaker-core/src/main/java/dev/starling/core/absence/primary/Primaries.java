@@ -98,7 +98,9 @@ public final class Primaries implements ElectionPart, FieldSource {
     this.step = step;
     this.local = local;
     this.around = around;
-    probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks, step.ownLinks(), step.hosts());
+    probes =
+        new PrimaryHostProbes(
+            step.node(), around.links, around.linkChecks, step.ownLinks(), step.hosts());
     peers = new KnownPeers(step, local.members(), probes);
     terms = new StoredTerms(step.node());
     fences = new Fences(step.node());

@@ -54,7 +54,8 @@ public final class HostSilence {
     /** An echo's reply counts too, because a false silence resets live connections. */
     Probes(Neighbour at) {
       var target =
-          new ProbeTarget.OnLink(at.link(), at.address(), /* macs= */ null, ProbeTarget.Proof.ANY_CARD_OR_ECHO);
+          new ProbeTarget.OnLink(
+              at.link(), at.address(), /* macs= */ null, ProbeTarget.Proof.ANY_CARD_OR_ECHO);
       host = new WatchedHost(target, PACE);
     }
 

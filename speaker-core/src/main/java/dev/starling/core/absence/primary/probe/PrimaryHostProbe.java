@@ -1,20 +1,17 @@
 package dev.starling.core.absence.primary.probe;
 
-import java.util.LinkedHashMap;
-import java.util.Collection;
-import dev.starling.core.step.hosts.ProbeTarget;
-import dev.starling.core.step.hosts.ProbeOrder;
-import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.Effect;
-import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.OnLink;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Via;
-import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.hosts.ProbeOrder;
+import dev.starling.core.step.hosts.ProbeTarget;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,7 +1,5 @@
 package dev.starling.core.absence.primary.probe;
 
-import dev.starling.core.step.hosts.HostEvidence;
-import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
@@ -12,6 +10,8 @@ import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -94,7 +94,8 @@ public final class PrimaryHostProbes {
   private int noticeRounds;
   private int nextNotice;
 
-  public PrimaryHostProbes(String node, LinkTable table, LinkChecks checks, OwnLinks own, HostEvidence evidence) {
+  public PrimaryHostProbes(
+      String node, LinkTable table, LinkChecks checks, OwnLinks own, HostEvidence evidence) {
     reader = evidence.newReader();
     signature = MemberId.hash(node);
     links = new TieLinks(table, checks, own);
@@ -173,7 +174,8 @@ public final class PrimaryHostProbes {
           }
         });
     List<WatchedHost> watched = new ArrayList<>();
-    hosts.forEach((peer, host) -> watched.addAll(host.watch(probing && group.misses(peer), nowNanos)));
+    hosts.forEach(
+        (peer, host) -> watched.addAll(host.watch(probing && group.misses(peer), nowNanos)));
     reader.follow(watched, out);
 
     List<Echo> echoes = new ArrayList<>();
