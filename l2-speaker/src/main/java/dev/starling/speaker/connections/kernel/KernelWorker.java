@@ -20,7 +20,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -191,7 +190,7 @@ public final class KernelWorker {
 
   /** Returns the neighbours on the link to which the rules pass packets. */
   public List<ServiceIp> nextHops(String link) {
-    return Stream.ofNullable(parts)
+    return Optional.ofNullable(parts).stream()
         .flatMap(running -> running.forwarder.rules().keySet().stream())
         .filter(hop -> hop.link().equals(link))
         .flatMap(Hop::gateways)
