@@ -15,7 +15,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
-import dev.starling.core.step.hosts.Observation;
+import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
@@ -238,7 +238,7 @@ public sealed interface Event {
   record MissingNodesDismissed() implements Event {}
 
   /** Probes of {@link Effect.ProbeHosts} have ended. The key is the id of their order. */
-  record HostsProbed(Map<Long, Observation> observations) implements Event {}
+  record HostsProbed(Map<Long, ProbeTally> tallies) implements Event {}
 
   /** The membership has installed a view. */
   record ViewInstalled(View view) implements Event {}

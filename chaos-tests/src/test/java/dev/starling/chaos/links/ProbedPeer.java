@@ -3,7 +3,7 @@ package dev.starling.chaos.links;
 import static dev.starling.chaos.links.KernelHost.soon;
 
 import dev.starling.core.Effect;
-import dev.starling.core.step.hosts.Observation;
+import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.ProbeOrder;
 import dev.starling.core.step.hosts.ProbeTarget;
 import dev.starling.election.ServiceIp;
@@ -22,11 +22,11 @@ final class ProbedPeer implements HostProbes.Network, AutoCloseable {
 
   private final KernelHost host;
   private final HostProbes probes;
-  private final Map<Long, Observation> last = new ConcurrentHashMap<>();
+  private final Map<Long, ProbeTally> last = new ConcurrentHashMap<>();
 
   ProbedPeer(KernelHost host, KernelHost peer) {
     this.host = host;
-    probes = new HostProbes(this, Optional::empty, event -> last.putAll(event.observations()));
+    probes = new HostProbes(this, Optional::empty, event -> last.putAll(event.tallies()));
     var _ = host.support();
     host.namespace.call(Executors.callable(probes::start, true));
     probes.order(

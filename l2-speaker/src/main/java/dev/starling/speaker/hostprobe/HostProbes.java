@@ -2,7 +2,7 @@ package dev.starling.speaker.hostprobe;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
-import dev.starling.core.step.hosts.Observation;
+import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.ProbeOrder;
 import dev.starling.core.step.hosts.ProbeSchedule;
 import dev.starling.core.step.hosts.ProbeTarget;
@@ -95,7 +95,7 @@ public final class HostProbes {
         (way, open) ->
             open.read((ip, mac) -> schedule.replied(way.link, ip, mac), schedule::echoed));
     routed.ifPresent(open -> open.read(schedule::echoed));
-    Map<Long, Observation> news = schedule.judge(now);
+    Map<Long, ProbeTally> news = schedule.judge(now);
     for (ProbeSchedule.Probe probe : schedule.due(now)) {
       if (send(probe)) {
         schedule.sent(probe, System.nanoTime());
@@ -145,9 +145,9 @@ public final class HostProbes {
    * When a host answers again, packets for it may wait in the kernel, which asks for their next hop
    * only each second. The replies to these requests release them at once.
    */
-  private void resolveNextHops(List<ProbeOrder> current, Map<Long, Observation> news) {
+  private void resolveNextHops(List<ProbeOrder> current, Map<Long, ProbeTally> news) {
     for (ProbeOrder order : current) {
-      Observation seen = news.get(order.id());
+      ProbeTally seen = news.get(order.id());
       if (seen != null && seen.misses() > 0) {
         missing.add(order.id());
       } else if (seen != null

@@ -308,12 +308,12 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     serving.expire(nowNanos);
     if ((silent.isEmpty() && serving.all().isEmpty()) || now == null) {
       proxies.clear();
-      hosts.follow(List.of(), out);
+      hosts.follow(List.of(), out::frame);
       return;
     }
     review(now.draining(), nowNanos, out);
     hosts.follow(
-        silent.values().stream().flatMap(it -> it.watched.values().stream()).toList(), out);
+        silent.values().stream().flatMap(it -> it.watched.values().stream()).toList(), out::frame);
     proxies.update(elected, now, guard.isSparse(), nowNanos);
   }
 

@@ -87,7 +87,7 @@ public final class HostSilence {
   void watch(Set<Neighbour> hosts, StepEffects out) {
     watched.keySet().retainAll(hosts);
     hosts.forEach(host -> watched.computeIfAbsent(host, Probes::new));
-    reader.follow(watched.values().stream().map(it -> it.host).toList(), out);
+    reader.follow(watched.values().stream().map(it -> it.host).toList(), out::frame);
   }
 
   /** Reads the results of the last probes, and returns whether a verdict has changed. */

@@ -2,12 +2,12 @@ package dev.starling.core.step.hosts;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
-import dev.starling.core.step.StepEffects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Orders the probes of all {@link WatchedHost}s, and hands each its results.
@@ -36,14 +36,14 @@ public final class HostEvidence {
      * Has exactly these hosts probed from now on. A host that is left out has ended, and must not
      * be followed again.
      */
-    public void follow(Collection<WatchedHost> hosts, StepEffects out) {
+    public void follow(Collection<WatchedHost> hosts, Consumer<Effect> out) {
       if (hosts.size() == ids.size() && ids.keySet().containsAll(hosts)) {
         return;
       }
       Map<WatchedHost, Long> next = new LinkedHashMap<>();
       hosts.forEach(host -> next.put(host, ids.containsKey(host) ? ids.get(host) : ++lastId));
       ids = next;
-      out.frame(new Effect.ProbeHosts(orders()));
+      out.accept(new Effect.ProbeHosts(orders()));
     }
   }
 
@@ -65,7 +65,7 @@ public final class HostEvidence {
   /** Records results, before the parts that wait for them get the event. */
   public void observed(Event.HostsProbed event) {
     for (Reader reader : readers) {
-      reader.ids.forEach((host, id) -> host.observed(event.observations().get(id)));
+      reader.ids.forEach((host, id) -> host.observed(event.tallies().get(id)));
     }
   }
 }

@@ -66,12 +66,12 @@ public final class ProbeSchedule {
   }
 
   /** Ends the probes that have had a reply or their time, and returns what they show, by order. */
-  public Map<Long, Observation> judge(long nowNanos) {
-    Map<Long, Observation> news = new LinkedHashMap<>();
+  public Map<Long, ProbeTally> judge(long nowNanos) {
+    Map<Long, ProbeTally> news = new LinkedHashMap<>();
     series.forEach(
         (id, each) -> {
           if (each.judge(nowNanos)) {
-            news.put(id, new Observation(each.mac, each.replies, each.misses));
+            news.put(id, new ProbeTally(each.mac, each.replies, each.misses));
           }
         });
     return news;

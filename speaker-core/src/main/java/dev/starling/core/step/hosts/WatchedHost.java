@@ -18,7 +18,7 @@ public final class WatchedHost {
 
   final ProbeTarget target;
   final ProbeOrder.Pace pace;
-  private Observation last = Observation.NONE;
+  private ProbeTally last = ProbeTally.NONE;
   private long forgiven;
   private boolean justReplied;
   private boolean justFoundMac;
@@ -43,7 +43,7 @@ public final class WatchedHost {
   }
 
   /** Takes the results of an event, which has none for this host if {@code next} is null. */
-  void observed(@Nullable Observation next) {
+  void observed(@Nullable ProbeTally next) {
     justReplied = next != null && next.replies() != last.replies();
     justFoundMac = next != null && !Objects.equals(next.mac(), last.mac());
     forgiven = justReplied ? 0 : forgiven;

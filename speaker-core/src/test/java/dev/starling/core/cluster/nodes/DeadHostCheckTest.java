@@ -9,7 +9,7 @@ import dev.starling.core.cluster.nodes.KernelProbes.Witnesses;
 import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.hosts.HostEvidence;
-import dev.starling.core.step.hosts.Observation;
+import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;
@@ -54,7 +54,7 @@ class DeadHostCheckTest {
     var check = new DeadHostCheck();
     var host = WatchedHost.inGrace("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS);
     var hosts = new HostEvidence();
-    hosts.newReader().follow(List.of(host), new StepEffects());
+    hosts.newReader().follow(List.of(host), _ -> {});
     for (int probes = 0; probes < 200; probes++) {
       long now = probes * Delays.PROBE_GAP_NANOS;
       var out = new StepEffects();
@@ -66,7 +66,7 @@ class DeadHostCheckTest {
         var when = new OwnLinks.Reply(now - ageNanos, now - ageNanos);
         links.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC), when);
       }
-      hosts.observed(new Event.HostsProbed(Map.of(1L, new Observation(null, 0, probes + 1))));
+      hosts.observed(new Event.HostsProbed(Map.of(1L, new ProbeTally(null, 0, probes + 1))));
     }
     return null;
   }

@@ -20,7 +20,7 @@ class ProbeScheduleTest {
 
   private final ProbeSchedule schedule = new ProbeSchedule();
   private final List<Long> sentMillis = new ArrayList<>();
-  private Observation last = Observation.NONE;
+  private ProbeTally last = ProbeTally.NONE;
   private @Nullable MacAddress inSocket;
   private long now;
 
@@ -55,14 +55,14 @@ class ProbeScheduleTest {
     order(Set.of(CARD));
     run(50, _ -> CARD);
     assertThat(sentMillis).containsExactly(0L, 1L, 22L, 43L);
-    assertThat(last).isEqualTo(new Observation(CARD, 4, 0));
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 4, 0));
   }
 
   @Test
   void eachMissHasHadItsFullTime() {
     order(Set.of(CARD));
     run(39, _ -> null);
-    assertThat(last).isEqualTo(new Observation(null, 0, 3));
+    assertThat(last).isEqualTo(new ProbeTally(null, 0, 3));
   }
 
   @Test
@@ -80,7 +80,7 @@ class ProbeScheduleTest {
     run(0, _ -> CARD);
     now += 5_000 * MS;
     run(0, _ -> null);
-    assertThat(last).isEqualTo(new Observation(CARD, 1, 0));
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 1, 0));
   }
 
   @Test
@@ -95,14 +95,14 @@ class ProbeScheduleTest {
   void aRouterWithProxyArpDoesNotAnswerForAHost() {
     order(Set.of(CARD));
     run(100, _ -> ROUTER);
-    assertThat(last).isEqualTo(new Observation(null, 0, 10));
+    assertThat(last).isEqualTo(new ProbeTally(null, 0, 10));
   }
 
   @Test
   void aSwitchThatAnswersBroadcastsDoesNotKeepADeadHostAlive() {
     order(/* macs= */ null);
     run(201, to -> to == null ? CARD : null);
-    assertThat(last).isEqualTo(new Observation(CARD, 1, 20));
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 1, 20));
   }
 
   @Test
@@ -119,6 +119,6 @@ class ProbeScheduleTest {
     order(Set.of(CARD, OTHER_CARD));
     run(10, _ -> CARD);
     run(112, _ -> OTHER_CARD);
-    assertThat(last).isEqualTo(new Observation(CARD, 2, 10));
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 2, 10));
   }
 }

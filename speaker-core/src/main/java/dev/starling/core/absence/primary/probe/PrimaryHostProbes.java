@@ -176,7 +176,7 @@ public final class PrimaryHostProbes {
     List<WatchedHost> watched = new ArrayList<>();
     hosts.forEach(
         (peer, host) -> watched.addAll(host.watch(probing && group.misses(peer), nowNanos)));
-    reader.follow(watched, out);
+    reader.follow(watched, out::frame);
 
     List<Echo> echoes = new ArrayList<>();
     boolean ticks = Instants.hasCome(tickNanos, nowNanos);

@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All that the probes of one {@link ProbeOrder} have shown so far. It has totals, so that a busy
- * queue may drop any observation but the last.
+ * queue may drop any tally but the last.
  *
  * @param mac the MAC address that has replied, or null
  * @param replies how many probes have had a reply
  * @param misses how many probes since the last reply have had their full time and none
  */
-public record Observation(@Nullable MacAddress mac, long replies, long misses) {
-  static final Observation NONE = new Observation(null, 0, 0);
+public record ProbeTally(@Nullable MacAddress mac, long replies, long misses) {
+  static final ProbeTally NONE = new ProbeTally(null, 0, 0);
 }
