@@ -14,7 +14,8 @@ class LostAddressSimTest {
   @CsvSource({"2, false", "3, false", "2, true", "3, true"})
   void aShortLossRunsNoCommandAndALongerOneMovesTheDatabaseOnce(int hosts, boolean separate) {
     IntStream.concat(
-            IntStream.of(80, 300, 800, 2_500, 6_000),
+            // After 1,616 ms, the primary hears of the merge just before the standby claims.
+            IntStream.of(80, 300, 800, 1_616, 2_500, 6_000),
             IntStream.iterate(950, it -> it < 1_700, it -> it + 31))
         .forEach(millis -> lose(hosts, separate, millis));
   }

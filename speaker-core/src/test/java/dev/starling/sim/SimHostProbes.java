@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Each speaker's thread that probes hosts, which runs the real schedule, and its sockets. */
+/**
+ * Each speaker's thread that probes hosts, which runs the real schedule, and its sockets. Like a
+ * capture thread, it stops with a paused process, but does not wait for a core on a slow host.
+ */
 final class SimHostProbes {
   private static final class Edge {
     final ProbeSchedule schedule = new ProbeSchedule();
@@ -46,8 +49,7 @@ final class SimHostProbes {
             turn(node, edge);
           }
         };
-    cluster.timeline.in(
-        nanos + cluster.loops.waitNanos(node, random), () -> cluster.whenAwake(node, turn));
+    cluster.timeline.in(nanos, () -> cluster.whenAwake(node, turn));
   }
 
   private void turn(SimNode node, Edge edge) {

@@ -95,13 +95,8 @@ final class SimLoops {
 
   /** How long a thread of this speaker waits for a core this time. */
   long waitNanos(SimNode node) {
-    return waitNanos(node, waits);
-  }
-
-  /** The same for a thread that draws its own waits, and so shifts those of no other. */
-  long waitNanos(SimNode node, SplittableRandom random) {
     long millis = slowHosts.getOrDefault(node.index, 0L);
-    return millis == 0 ? 0 : 1 + random.nextLong(millis * MS);
+    return millis == 0 ? 0 : 1 + waits.nextLong(millis * MS);
   }
 
   private long stepNanos(SimNode node) {

@@ -2,9 +2,9 @@ package dev.starling.speaker.hostprobe;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
-import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.ProbeOrder;
 import dev.starling.core.step.hosts.ProbeSchedule;
+import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.ProbeTarget;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;

@@ -109,7 +109,7 @@ final class Parts {
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
     nodes = new NodeRecords(members, step.crashHints(), linkChecks::addressesOf);
-    l2 = new L2Advertiser(step, members, table, links, nodes, seed);
+    l2 = new L2Advertiser(step, members, table, links, nodes, placement, seed);
     bgp = new BgpAdvertiser(step, local, table, placement.rank(), nodes);
     restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers);
     var proxyTable = new ProxyTable();

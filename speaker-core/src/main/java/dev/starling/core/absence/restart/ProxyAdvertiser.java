@@ -222,7 +222,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       table.set(ProxyTable.Cause.HAND_BACK, handBack.answers());
       table.set(ProxyTable.Cause.RESTART, answers());
     }
-    hosts.follow(grace.absent.all().stream().flatMap(it -> it.probes.watched()).toList(), out::frame);
+    hosts.follow(
+        grace.absent.all().stream().flatMap(it -> it.probes.watched()).toList(), out::frame);
   }
 
   /** Keeps the answers for the IPs whose grace has just ended; see {@link HandBack}. */

@@ -18,6 +18,7 @@ import dev.starling.core.ownership.ForeignOwnerProbe;
 import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.PlannedMoves;
+import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
@@ -64,6 +65,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
   private final DrainHandover handover = new DrainHandover();
   private final Deference deference;
   private final NodeRecords nodes;
+  private final Placement placement;
   private final AddressConflicts conflicts;
   private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
@@ -96,7 +98,9 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       OwnerTable table,
       LinkTable links,
       NodeRecords nodes,
+      Placement placement,
       long seed) {
+    this.placement = placement;
     this.nodes = nodes;
     this.step = step;
     this.members = members;
@@ -325,6 +329,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     boolean keeps = probe.heard(claim.ip(), losesTie, listening.at(nowNanos));
     if (defers && !keeps) {
       probe.standBack(claim.ip());
+      placement.interruptHold(claim.ip(), nowNanos);
     }
     return keeps;
   }

@@ -119,6 +119,17 @@ final class Holds {
     return true;
   }
 
+  /**
+   * Counts the IP as not served from now on, although a merge may be under way. Otherwise the hold
+   * would take it back from a peer that this node has just let claim it.
+   */
+  void interrupt(ServiceIp ip, long nowNanos) {
+    Hold hold = byIp.get(ip);
+    if (hold != null) {
+      hold.idleNanos = Instants.earlier(hold.idleNanos, nowNanos);
+    }
+  }
+
   /** Fixes the level of each hold as it was before this merge. */
   void merged(long nowNanos) {
     boolean quorum =

@@ -178,6 +178,11 @@ public final class Placement implements Part, FieldSource {
     ownIsStale |= local.holds.end(ip);
   }
 
+  /** Records that this node has left an IP to a peer outside the view, for a later merge. */
+  public void interruptHold(ServiceIp ip, long nowNanos) {
+    local.holds.interrupt(ip, nowNanos);
+  }
+
   /** Whether a peer holds an IP that this node has the senior hold on. */
   public boolean outranks(String peer, ServiceIp ip) {
     Holds.Peer holder = peers.holders().get(peer);
