@@ -183,7 +183,7 @@ class OverlapsSimTest {
         options db-excludes no-damping shared-check
         prefer n1 n2
         pace exact
-        simulate one-service provider
+        simulate one-service promotes
         timing 477669898
         slow n2 for 12.385s
         wait 0.382s
@@ -272,6 +272,7 @@ class OverlapsSimTest {
         pace exact
         simulate connections one-service
         timing 839368295
+        expect simulation needless move: the restarted standby takes the slow owner for dead
         slow n2 for 16.032s
         wait 0.267s
         connect
