@@ -341,7 +341,10 @@ class PostgresPrimaryIT {
     hosts.judge("after a drain", 1);
   }
 
-  /** The check cannot start either, so the IP leaves a database that still runs. */
+  /**
+   * The check cannot start either. After the guide's {@code fall} of 8 s, the IP leaves a database
+   * that still runs.
+   */
   private static void limitTheTasks(GuideLab lab, PostgresHosts hosts) throws IOException {
     String node = hosts.primary();
     Path root = Path.of("/sys/fs/cgroup");
@@ -351,7 +354,7 @@ class PostgresPrimaryIT {
     long pid = lab.speakerPid(node);
     Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
     Files.writeString(group.resolve("pids.max"), "1");
-    boolean ended = Patience.within(Duration.ofSeconds(4), () -> ProcessHandle.of(pid).isEmpty());
+    boolean ended = Patience.within(Duration.ofSeconds(12), () -> ProcessHandle.of(pid).isEmpty());
     Files.writeString(group.resolve("pids.max"), "max");
     if (ended) {
       hosts.run(node, START);
@@ -364,7 +367,7 @@ class PostgresPrimaryIT {
     if (moved) {
       hosts.awaitPromotion();
     }
-    hosts.judge("after 4 s without a new task", moved ? 1 : 0);
+    hosts.judge("after 12 s without a new task", moved ? 1 : 0);
   }
 
   private static void restartWithoutTheKey(PostgresHosts hosts) {
