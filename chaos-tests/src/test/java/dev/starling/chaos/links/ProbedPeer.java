@@ -3,8 +3,8 @@ package dev.starling.chaos.links;
 import static dev.starling.chaos.links.KernelHost.soon;
 
 import dev.starling.core.Effect;
-import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.ProbeOrder;
+import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.hosts.ProbeTarget;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.hostprobe.HostProbes;
