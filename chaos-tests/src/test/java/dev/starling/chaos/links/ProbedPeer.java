@@ -12,6 +12,7 @@ import dev.starling.speaker.hostprobe.ProbingCard;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -42,9 +43,12 @@ final class ProbedPeer implements HostProbes.Network, AutoCloseable {
   /** Waits until both families have had this many further replies. */
   void awaitReplies(int count) {
     soon().until(() -> last.size() == 2);
-    Map.copyOf(last)
-        .forEach(
-            (id, then) -> soon().until(() -> last.get(id).replies() >= then.replies() + count));
+    Map<Long, ProbeTally> before = Map.copyOf(last);
+    before.forEach((id, then) -> soon().until(() -> replies(id) >= then.replies() + count));
+  }
+
+  private long replies(long id) {
+    return Objects.requireNonNull(last.get(id)).replies();
   }
 
   void awaitMisses(int inARow) {
