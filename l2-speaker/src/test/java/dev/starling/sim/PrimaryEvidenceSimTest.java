@@ -343,6 +343,23 @@ class PrimaryEvidenceSimTest {
         });
   }
 
+  /** Behind its firewall and without its speaker, the primary's host answers only ARP. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aStandbyThatCannotSendItsProbesIsNotPromoted(int hosts) {
+    run(
+        hosts,
+        run -> {
+          run.player().cluster.hostProbes.broken = true;
+          run.play("firewall FIRST for 15s\nstall FIRST for 15s");
+          run.pass(10_000);
+          run.player().cluster.hostProbes.broken = false;
+          run.pass(4_000);
+          assertThat(run.commands()).isEmpty();
+          run.passFaults(15);
+        });
+  }
+
   @Test
   void aSpeakerWithoutAStateFolderSaysSo() {
     run(

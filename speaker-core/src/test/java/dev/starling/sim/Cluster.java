@@ -49,7 +49,7 @@ final class Cluster {
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
   final ServiceIp uniqueIp = ServiceIp.of("192.0.2.200");
-  private final SimHostProbes hostProbes = new SimHostProbes(this);
+  final SimHostProbes hostProbes = new SimHostProbes(this);
   double loss;
   double duplication;
   long delayMaxNanos = MS / 2;

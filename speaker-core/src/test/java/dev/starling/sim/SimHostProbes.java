@@ -27,6 +27,9 @@ final class SimHostProbes {
     long alarm;
   }
 
+  /** Whether the sockets fail to open, as without a free file descriptor. */
+  boolean broken;
+
   private final Cluster cluster;
   private final Map<SimNode, Edge> edges = new HashMap<>();
   private final SplittableRandom random = new SplittableRandom(41);
@@ -59,8 +62,10 @@ final class SimHostProbes {
     edge.socket.clear();
     var news = edge.schedule.judge(now);
     for (ProbeSchedule.Probe probe : edge.schedule.due(now)) {
-      send(node, edge, probe);
-      edge.schedule.sent(probe, now);
+      if (!broken) {
+        send(node, edge, probe);
+        edge.schedule.sent(probe, now);
+      }
     }
     if (edge.schedule.deadlineNanos() != Instants.NEVER) {
       wakeIn(edge.schedule.deadlineNanos() - now, node, edge);

@@ -26,6 +26,7 @@ public final class HostProbeSockets {
   private final List<InetAddress> own;
   private @Nullable NeighbourSocket neighbours;
   private @Nullable EchoSocket echo;
+  private boolean warned;
 
   /** {@code token} is a random number, by which the echoes' replies are known. */
   public HostProbeSockets(ProbingCard card, boolean ipv6, long token) {
@@ -60,7 +61,14 @@ public final class HostProbeSockets {
       neighbours.ask(host, to);
       return true;
     } catch (IOException e) {
-      LOG.debug("cannot open a socket for probes: {}", e.getMessage());
+      if (!warned) {
+        // Meaning (links): The speaker cannot ask by ARP or NDP whether a silent peer's host still
+        // runs. It keeps trying. Meanwhile a failover may be late, and this host is not promoted
+        // without a fence.
+        // Remedy: Remove the cause that the line names, such as a lack of file descriptors.
+        LOG.warn("cannot open a socket to probe the peers' hosts: {}", e.getMessage());
+      }
+      warned = true;
       return false;
     }
   }

@@ -42,6 +42,9 @@ public final class PrimaryHostProbe {
 
   private static final ProbeOrder.Pace PACE = new ProbeOrder.Pace(200_000_000L, 200_000_000L);
 
+  /** The part of a silence that no miss covers: the echoes go first, and a probe needs its time. */
+  private static final long UNPROBED_NANOS = 1_000_000_000L;
+
   private final TieLinks links;
   private @Nullable ServiceIp address;
   private @Nullable List<ProbedCard> cards;
@@ -132,7 +135,7 @@ public final class PrimaryHostProbe {
     Map<ProbeTarget, WatchedHost> next = new LinkedHashMap<>();
     for (ServiceIp ip : missing && !hearsUs(nowNanos) ? targets() : Set.<ServiceIp>of()) {
       TieLink link = links.linkTo(ip);
-      if (link != null) {
+      if (link != null && link.hasMac) {
         var target = new ProbeTarget.OnLink(link.name, ip, macs, ProbeTarget.Proof.ANY_CARD);
         next.put(target, watched.getOrDefault(target, new WatchedHost(target, PACE)));
       }
@@ -215,8 +218,16 @@ public final class PrimaryHostProbe {
     return !Instants.hasCome(answersUntilNanos, nowNanos);
   }
 
+  /**
+   * Returns how long the host has been silent, as far as missed probes prove that. If this speaker
+   * cannot send them, a host whose firewall drops the echoes would only seem dead.
+   */
   public long hostSilentNanos(long nowNanos) {
-    return nowNanos - hostSinceNanos;
+    long silentNanos = nowNanos - hostSinceNanos;
+    for (WatchedHost card : watched.values()) {
+      silentNanos = Math.min(silentNanos, UNPROBED_NANOS + card.misses() * PACE.waitNanos());
+    }
+    return silentNanos;
   }
 
   public long speakerSilentNanos(long nowNanos) {

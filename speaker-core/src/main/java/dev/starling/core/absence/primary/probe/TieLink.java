@@ -39,6 +39,10 @@ final class TieLink {
   final String name;
   private final OwnLinks own;
   boolean present = true;
+
+  /** A tunnel has no MAC address, and no ARP. */
+  boolean hasMac = true;
+
   private List<LinkAddress> addresses = List.of();
 
   /** Whether the witness counts in a tie. */

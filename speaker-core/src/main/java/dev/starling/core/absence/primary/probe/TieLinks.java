@@ -63,6 +63,7 @@ final class TieLinks {
               .configure(next, starting);
       case Event.LinkSeen(LinkState state) when links.containsKey(state.name()) -> {
         links.get(state.name()).present = state.present();
+        links.get(state.name()).hasMac = state.mac() != null;
         links.values().removeIf(TieLink::isForgotten);
       }
       default -> {}
