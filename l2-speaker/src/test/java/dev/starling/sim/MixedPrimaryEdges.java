@@ -60,7 +60,10 @@ final class MixedPrimaryEdges {
   void cutPower() {
     Map<ServiceIp, Memory> memories = new HashMap<>(disk.memories());
     memories.replaceAll((_, memory) -> memory.withToken(0));
-    disk = durable ? new TermRecords(disk.node(), memories, disk.services()) : TermRecords.NONE;
+    disk =
+        durable
+            ? new TermRecords(disk.node(), memories, disk.services(), disk.hosts())
+            : TermRecords.NONE;
   }
 
   void wipe() {

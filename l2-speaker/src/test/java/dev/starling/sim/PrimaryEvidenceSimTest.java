@@ -311,6 +311,42 @@ class PrimaryEvidenceSimTest {
   }
 
   @Test
+  void aPrimaryThatBootsWithoutItsRunningPeerInItsFileIsNoSecondPrimary() {
+    run(
+        2,
+        run -> {
+          MixedHost first = run.first();
+          MixedHost standby = run.standby();
+          first.unlisted = Set.of(standby.name);
+          first.save();
+          run.play("wait 2s\npartition FIRST for 30s\npower FIRST for 8s");
+          run.passFaults(25);
+          assertThat(run.writable()).containsExactly(standby);
+          first.unlisted = Set.of();
+          first.save();
+          run.passFaults(15);
+        });
+  }
+
+  @Test
+  void aPrimaryWhosePeerWasStoppedAndRemovedServesAfterABoot() {
+    run(
+        2,
+        run -> {
+          MixedHost first = run.first();
+          run.play("stop standby for 40s\nwait 5s");
+          first.unlisted = Set.of(run.others().getFirst().name);
+          first.save();
+          run.play("wait 2s\npower FIRST for 3s");
+          run.passFaults(25);
+          assertThat(run.writable()).containsExactly(first);
+          first.unlisted = Set.of();
+          first.save();
+          run.passFaults(25);
+        });
+  }
+
+  @Test
   void theOperatorsWordEndsTheWaitForAPrimaryThatTheSettingsLack() {
     run(
         2,

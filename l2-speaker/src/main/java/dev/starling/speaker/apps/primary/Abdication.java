@@ -103,7 +103,8 @@ public final class Abdication implements OwedReleases.Primaries {
     Files.deleteIfExists(folder.resolve("restart-" + cluster));
     Map<ServiceIp, Memory> next = new HashMap<>(content.memories());
     next.replaceAll((ip, memory) -> ips.contains(ip) ? memory.withToken(0) : memory);
-    var records = new TermRecords(content.records().node(), next, content.records().services());
+    TermRecords before = content.records();
+    var records = new TermRecords(before.node(), next, before.services(), before.hosts());
     file.write(new TermFile.Content(records, content.peers()));
 
     List<Echo> notices = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** What a host remembers of the promotions in one cluster: JSON in a {@link SlotFile}. */
@@ -41,10 +42,16 @@ final class TermFile {
   }
 
   /**
-   * The file's format. Release 0.5 ignores and drops {@code node}, {@code service} and {@code
-   * pending}, so each has a meaning when it is absent.
+   * The file's format. Release 0.5 ignores and drops {@code node}, {@code hosts}, {@code service}
+   * and {@code pending}, so each has a meaning when it is absent.
    */
-  record Stored(int version, String boot, String node, List<String> peers, List<Entry> terms) {}
+  record Stored(
+      int version,
+      String boot,
+      String node,
+      List<String> hosts,
+      List<String> peers,
+      List<Entry> terms) {}
 
   /**
    * The {@link Memory} of one IP, in names that a change of the core leaves alone.
@@ -118,7 +125,8 @@ final class TermFile {
     for (String peer : stored.peers()) {
       peers.add(ip(peer));
     }
-    return new Content(new TermRecords(stored.node(), memories, services), peers);
+    return new Content(
+        new TermRecords(stored.node(), memories, services, Set.copyOf(stored.hosts())), peers);
   }
 
   /** A term without a number names no host. */
@@ -141,7 +149,8 @@ final class TermFile {
     new TreeMap<>(records.memories())
         .forEach((ip, it) -> terms.add(entry(ip, it, records.services().getOrDefault(ip, 0))));
     List<String> peers = content.peers().stream().map(ServiceIp::text).toList();
-    slots.write(Json.bytes(new Stored(VERSION, boot(), records.node(), peers, terms)));
+    List<String> hosts = records.hosts().stream().sorted().toList();
+    slots.write(Json.bytes(new Stored(VERSION, boot(), records.node(), hosts, peers, terms)));
   }
 
   private static Entry entry(ServiceIp ip, Memory memory, int service) {

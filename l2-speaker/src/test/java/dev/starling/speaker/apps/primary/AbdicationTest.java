@@ -120,7 +120,7 @@ class AbdicationTest {
     file()
         .write(
             new TermFile.Content(
-                new TermRecords("n1", Map.of(IP, memory, OTHER, PRIMARY), Map.of()),
+                new TermRecords("n1", Map.of(IP, memory, OTHER, PRIMARY), Map.of(), Set.of("n2")),
                 List.of(PEER)));
   }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,7 @@ class TermStoreTest {
   private static final Memory MEMORY =
       new Memory(new Term(7, "n2"), new Term(6, "n1"), 5, true, -9_007_199_254_740_993L, true);
   private static final TermRecords RECORDS =
-      new TermRecords("n1", Map.of(IP, MEMORY), Map.of(IP, -17));
+      new TermRecords("n1", Map.of(IP, MEMORY), Map.of(IP, -17), Set.of("n2", "n3"));
   private static final PrimaryRequest.Store STORE = new PrimaryRequest.Store(3, RECORDS);
 
   private final List<PrimaryReport> reports = new CopyOnWriteArrayList<>();
@@ -51,7 +52,8 @@ class TermStoreTest {
 
     assertThat(file().read())
         .isEqualTo(
-            new TermFile.Content(new TermRecords("", Map.of(IP, MEMORY), Map.of()), List.of(PEER)));
+            new TermFile.Content(
+                new TermRecords("", Map.of(IP, MEMORY), Map.of(), Set.of()), List.of(PEER)));
   }
 
   @Test
@@ -88,7 +90,7 @@ class TermStoreTest {
   @Test
   void theNextSpeakerKnowsThatOnClaimHadNotSucceeded() {
     var promoting = new Memory(MEMORY.promised(), MEMORY.served(), 5, true, 42, false);
-    var records = new TermRecords("n1", Map.of(IP, promoting), Map.of());
+    var records = new TermRecords("n1", Map.of(IP, promoting), Map.of(), Set.of());
     TermStore store = begun();
     store.store(new PrimaryRequest.Store(1, records));
     store.close();

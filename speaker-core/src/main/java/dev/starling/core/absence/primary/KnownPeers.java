@@ -58,7 +58,8 @@ final class KnownPeers {
     membersRevision = -1;
   }
 
-  private void add(String node, long nowNanos) {
+  /** Adds a host, which counts until the next {@link #retain} unless something keeps it. */
+  void add(String node, long nowNanos) {
     if (!node.isEmpty() && !node.equals(step.node()) && !peers.containsKey(node)) {
       peers.put(node, new KnownPeer(node, probes.of(node, nowNanos), nowNanos));
     }
@@ -178,9 +179,17 @@ final class KnownPeers {
         .collect(Collectors.toSet());
   }
 
+  /** Returns the other hosts that count for a quorum. */
+  Set<String> counted() {
+    return all().stream()
+        .filter(peer -> !peer.isDismissed())
+        .map(peer -> peer.node)
+        .collect(Collectors.toSet());
+  }
+
   /** Returns how many hosts count for a quorum, this one included. */
   int hosts() {
-    return 1 + (int) all().stream().filter(peer -> !peer.isDismissed()).count();
+    return 1 + counted().size();
   }
 
   boolean hasMajority() {

@@ -324,6 +324,7 @@ public final class Primaries implements ElectionPart, FieldSource {
             around.ownership,
             around.links,
             around.linkChecks);
+    terms.takeFormerHosts().forEach(host -> peers.add(host, nowNanos));
     replicas.all().forEach(it -> peers.addHolders(it.state().memory(), nowNanos));
     fences.forget(peers::isSuspect, nowNanos);
     fences.declared().forEach(peers::fenced);
@@ -490,7 +491,7 @@ public final class Primaries implements ElectionPart, FieldSource {
     if (replicas.all().stream().anyMatch(it -> it.report().token() == tokens.current())) {
       tokens.discard();
     }
-    terms.store(replicas.all(), nowNanos, out);
+    terms.store(replicas.all(), peers.counted(), nowNanos, out);
     orders = given.equals(orders) ? orders : given;
     probes.setNotices(notices);
     declarations.update(replicas.all(), fences, probes.cards());

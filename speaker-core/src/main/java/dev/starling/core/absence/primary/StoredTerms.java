@@ -55,6 +55,7 @@ final class StoredTerms {
   /** The IPs of the services without a primary, which move freely and so void any term. */
   private Set<ServiceIp> ordinary = Set.of();
 
+  private Set<String> formerHosts = Set.of();
   private boolean durable = true;
   private long version;
   private long writingSinceNanos = Instants.NEVER;
@@ -67,7 +68,19 @@ final class StoredTerms {
   void loaded(PrimaryReport.Loaded file) {
     stored = file.records();
     wanted = stored;
+    formerHosts = stored.hosts();
     durable = file.durable();
+  }
+
+  /**
+   * Returns, once, the hosts that the previous speaker has counted. Suppose that an edit takes the
+   * running n2 out of n1's file, and n1 boots. n2 may have been promoted meanwhile, and n1 would be
+   * its own majority.
+   */
+  Set<String> takeFormerHosts() {
+    Set<String> hosts = formerHosts;
+    formerHosts = Set.of();
+    return hosts;
   }
 
   /**
@@ -82,7 +95,7 @@ final class StoredTerms {
       memories.replaceAll(
           (_, it) -> hosts.contains(writer) ? it.ofAnotherHost() : it.renamed(writer, node));
       // Without a name it differs from the next content, which is therefore written.
-      wanted = new TermRecords("", memories, wanted.services());
+      wanted = new TermRecords("", memories, wanted.services(), wanted.hosts());
       stored = wanted;
     }
   }
@@ -109,7 +122,7 @@ final class StoredTerms {
   }
 
   /** Writes the memories of the replicas, and keeps those of the services that are gone. */
-  void store(List<Replica> replicas, long nowNanos, StepEffects out) {
+  void store(List<Replica> replicas, Set<String> hosts, long nowNanos, StepEffects out) {
     Map<ServiceIp, Memory> memories = new HashMap<>();
     Map<ServiceIp, Integer> services = new HashMap<>(wanted.services());
     Set<Integer> present = new HashSet<>();
@@ -132,7 +145,8 @@ final class StoredTerms {
         .toList()
         .forEach(it -> memories.put(it.getKey(), it.getValue().withToken(0)));
     services.keySet().retainAll(memories.keySet());
-    var next = memories.isEmpty() ? TermRecords.NONE : new TermRecords(node, memories, services);
+    var next =
+        memories.isEmpty() ? TermRecords.NONE : new TermRecords(node, memories, services, hosts);
     if (!next.equals(wanted)) {
       wanted = next;
       writingSinceNanos = Instants.earlier(writingSinceNanos, nowNanos);

@@ -28,7 +28,7 @@ class StoredTermsTest {
   /** Returns the terms of a host that finds the file which n1 has written as the primary. */
   private static StoredTerms terms(String node, Set<String> hosts, Set<ServiceIp> ordinary) {
     var terms = new StoredTerms(node);
-    var file = new TermRecords("n1", Map.of(IP, primary("n1")), Map.of(IP, KEY));
+    var file = new TermRecords("n1", Map.of(IP, primary("n1")), Map.of(IP, KEY), Set.of());
     terms.loaded(new PrimaryReport.Loaded(file, /* durable= */ true, 1));
     terms.plan(hosts, ordinary);
     return terms;
@@ -66,7 +66,7 @@ class StoredTermsTest {
 
   private static TermRecords written(StoredTerms terms) {
     var out = new StepEffects();
-    terms.store(List.of(), 0, out);
+    terms.store(List.of(), Set.of(), 0, out);
     var effect = (Effect.ServePrimaries) out.all().getFirst();
     return ((PrimaryRequest.Store) effect.request()).records();
   }

@@ -40,10 +40,15 @@ public record Lag(long failingNanos, Verdict verdict) {
       // Only a planned restart is short enough to rule out a long absence of the application.
       return facts.self().restarted() ? NONE : new Lag(/* failingNanos= */ 0, Verdict.BEHIND);
     }
+    long limitNanos =
+        Math.max(Math.max(LIMIT_MIN_NANOS, facts.time().delayNanos()), application.lagNanos());
+    boolean unobserved =
+        watch == Watch.LOST
+            || facts.peers().stream().anyMatch(it -> isSpared(it, facts, memory, limitNanos / 2));
     boolean copies =
         checks
             ? application.standbyCheck() == StandbyCheck.PASSING
-            : application.healthy() && watch != Watch.LOST;
+            : application.healthy() && !unobserved;
     if (copies) {
       return NONE;
     }
@@ -51,11 +56,9 @@ public record Lag(long failingNanos, Verdict verdict) {
       // A speaker that restarts on a slow host has yet to meet its peers, and to run its checks.
       return this;
     }
-    long limitNanos =
-        Math.max(Math.max(LIMIT_MIN_NANOS, facts.time().delayNanos()), application.lagNanos());
     long nanos = Math.min(failingNanos + facts.time().elapsedNanos(), limitNanos);
     boolean missed =
-        watch == Watch.LOST
+        unobserved
             || facts.peers().stream()
                 .anyMatch(peer -> isHeardToServe(peer, facts, memory, limitNanos / 2));
     return new Lag(nanos, nanos == limitNanos && missed ? Verdict.BEHIND : verdict);
@@ -64,13 +67,36 @@ public record Lag(long failingNanos, Verdict verdict) {
   /** Whether the peer is the last primary, and may have served just now. */
   private static boolean isHeardToServe(
       KnownHost peer, Facts facts, Memory memory, long withinNanos) {
-    ReplicaReport report = peer.lastReport();
-    // A primary that has been replaced is not probed, so its silence never grows.
-    boolean replaced = report.served().number() < memory.served().number();
     boolean heard =
         peer.isMember()
             ? facts.leased()
             : peer.contact() == Contact.MISSING && peer.silence().hostNanos() < withinNanos;
-    return heard && !replaced && report.role() == Role.PRIMARY && report.healthy();
+    return heard && mayHaveServed(peer, memory);
+  }
+
+  /**
+   * Whether the peer is a missing primary that this host does not try to fence. Where there is a
+   * fence, a primary that is cut off serves on. So a standby may miss any amount of writes while it
+   * is cut off itself, and counts no silence, or while it is not chosen, as in a drain.
+   */
+  private static boolean isSpared(KnownHost peer, Facts facts, Memory memory, long withinNanos) {
+    long silentNanos = peer.silence().hostNanos();
+    boolean cutOff = facts.network().witness() == Facts.Witness.SILENT && silentNanos < withinNanos;
+    boolean passive =
+        facts.election() != Facts.Election.CHOSEN
+            && silentNanos + facts.time().delayNanos() >= Redundancy.fenceEndNanos(facts.time());
+    return facts.fences()
+        && peer.contact() == Contact.MISSING
+        && (cutOff || passive)
+        && mayHaveServed(peer, memory);
+  }
+
+  /** Whether the peer was a healthy primary when it last reported, or may have become one since. */
+  private static boolean mayHaveServed(KnownHost peer, Memory memory) {
+    ReplicaReport report = peer.lastReport();
+    // A primary that has been replaced is not probed, so its silence never grows.
+    boolean replaced = report.served().number() < memory.served().number();
+    boolean leads = peer.isMember() ? report.role() == Role.PRIMARY : report.isActive();
+    return !replaced && leads && report.healthy();
   }
 }

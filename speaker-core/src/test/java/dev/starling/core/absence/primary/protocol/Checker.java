@@ -61,10 +61,19 @@ final class Checker {
   private final Set<List<Integer>> seen = new HashSet<>();
   private final Queue<Open> open = new ArrayDeque<>();
 
-  private Checker() {}
+  private final @Nullable Fault first;
+
+  private Checker(@Nullable Fault first) {
+    this.first = first;
+  }
 
   static Result check(Model model) {
-    return new Checker().search(atRest(model));
+    return new Checker(null).search(atRest(model));
+  }
+
+  /** Checks only the histories that begin with one fault, if all would not fit into the memory. */
+  static Result check(Model model, Fault first) {
+    return new Checker(first).search(atRest(model));
   }
 
   private static World atRest(Model model) {
@@ -129,7 +138,8 @@ final class Checker {
   private List<Integer> visit(Open from, Move move) {
     World next = move.applyTo(from.world);
     List<Integer> key = key(next);
-    if (seen.add(key) || next.violation != null) {
+    boolean wanted = first == null || next.faults == 0 || next.firstFault == first;
+    if (wanted && (seen.add(key) || next.violation != null)) {
       open.add(new Open(next, new Path(from.path, move)));
     }
     return key;

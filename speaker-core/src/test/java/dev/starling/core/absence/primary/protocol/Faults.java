@@ -15,10 +15,10 @@ final class Faults {
     boolean isFirstCut = world.cuts.stream().allMatch(it -> it.fault() == Fault.WITNESS_DIES);
     return switch (fault) {
       case POWER_CUT -> host.life != Life.OFF;
-      // If no host has a record any more, nothing tells the service from a new one.
+      // If no host in its file has a record any more, nothing tells the service from a new one.
       case EMPTY_DISK ->
           host.life != Life.OFF
-              && world.hosts.stream().anyMatch(it -> it != host && !it.stored.isBlank());
+              && world.hosts.stream().anyMatch(it -> host.lists(it) && !it.stored.isBlank());
       case STOP, RESTART, CRASH, HANG, PAUSE -> host.life == Life.RUNNING;
       case DEAD_PORT, DEAD_PORT_OF_TWO -> isNew;
       case FIREWALL -> isNew && (host.index == 0 || world.hosts.size() > 2);
@@ -35,7 +35,8 @@ final class Faults {
       case DRAIN -> candidate && !host.drained && host.isAwake();
       case OLD_DISK -> isBackupKnownToBeOld(world, host);
       case SERVICE_REMOVED -> host.hasService && host.isAwake();
-      case PEER_REMOVED -> host.lists(next(world, host)) && host.isAwake();
+      case PEER_REMOVED ->
+          host.lists(next(world, host)) && host.isAwake() && !host.stored.isBlank();
       case PEER_ADDED, RENAME -> !world.usesSpare && host.life == Life.RUNNING;
     };
   }

@@ -134,9 +134,13 @@ final class ModelHost implements Cloneable {
 
   void endSpeaker(Life next) {
     life = next;
-    last = null;
     running = Command.NONE;
-    kept = 0;
+    // The term file names the hosts that have counted.
+    kept |= last == null ? 0 : listed;
+    for (int peer = 0; peer < known.length; peer++) {
+      kept |= peer != index && known[peer].isMember() ? 1 << peer : 0;
+    }
+    last = null;
     missedTicks = 0;
     witnessSilent = false;
     diskFails = false;

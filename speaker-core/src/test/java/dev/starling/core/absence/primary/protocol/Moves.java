@@ -155,7 +155,9 @@ final class Moves {
       }
     }
     boolean told = world.hosts.stream().noneMatch(peer -> awaitsReport(world, host, peer));
-    if (host.life == Life.STOPPING && told && host.running == Command.NONE) {
+    // A speaker that stops waits for its term file, unless the disk hangs.
+    boolean stored = !World.isWriting(host) || host.diskHangs;
+    if (host.life == Life.STOPPING && told && stored && host.running == Command.NONE) {
       prompt("HOST's speaker ends", host, (_, it) -> it.endSpeaker(Life.ENDED));
     } else if (host.life == Life.RESTARTING && told) {
       prompt("HOST's speaker ends", host, (_, it) -> endForRestart(it));

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -64,9 +65,14 @@ class PrimaryCheckerTest {
         Arguments.of(
             "a failed demotion and a fence",
             PAIR.only(APPLICATION_HANGS, COMMAND_FAILS_EARLY).with(FENCE)),
+        Arguments.of("a drained standby with a fence", PAIR.only(SPLIT, DRAIN).with(FENCE)),
+        Arguments.of(
+            "the same without a standby check",
+            PAIR.only(SPLIT, DRAIN).with(FENCE).withoutStandbyCheck()),
         Arguments.of("power cuts and splits", PAIR.only(POWER_CUT, HANG, SPLIT, WITNESS_DIES)),
         Arguments.of("empty and old disks", PAIR.only(EMPTY_DISK, OLD_DISK, DRAIN, FIREWALL)),
         Arguments.of("edits", PAIR.only(PEER_REMOVED, SERVICE_REMOVED, DEAD_PORT)),
+        Arguments.of("a removed peer and a boot", PAIR.only(PEER_REMOVED, POWER_CUT)),
         Arguments.of("a new or renamed host", Model.of(3, 1).only(PEER_ADDED, RENAME).with(SPARE)),
         Arguments.of("a pair and a voter", Model.of(3, 1).withVoter().except(STOP)));
   }
@@ -82,7 +88,6 @@ class PrimaryCheckerTest {
 
   static Stream<Arguments> largerModels() {
     return Stream.of(
-        Arguments.of("a pair, any two faults", PAIR),
         Arguments.of("failing commands and a fence", COMMANDS.with(FENCE)),
         Arguments.of("a fence", PAIR.only(POWER_CUT, HANG, SPLIT, DRAIN).with(FENCE)),
         Arguments.of(
@@ -102,6 +107,15 @@ class PrimaryCheckerTest {
   @MethodSource("largerModels")
   void norDoesAHistoryOfALargerModel(String name, Model model) {
     noHistoryBreaksAnInvariant(name, model);
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "{0}")
+  @EnumSource(Model.Fault.class)
+  void norDoAnyTwoFaultsOfAPair(Model.Fault first) {
+    Checker.Result result = Checker.check(PAIR, first);
+    System.out.println(first + " and any other fault: " + result.states() + " states");
+    assertThat(result.violation()).as("%s", result).isEmpty();
   }
 
   static Stream<Arguments> rules() {

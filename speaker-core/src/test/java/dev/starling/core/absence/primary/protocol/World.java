@@ -173,6 +173,7 @@ final class World implements Cloneable {
     host.stored = forgets ? Memory.NONE.withToken(host.stored.token()) : host.stored;
     boolean watching = host.restartsAsPrimary || host.stored.equals(Memory.NONE);
     host.last = Decision.atStart(State.atStart(host.name, host.stored, watching));
+    host.kept = host.stored.equals(Memory.NONE) ? 0 : host.kept;
     for (ModelHost peer : hosts) {
       host.kept |= peer != host && host.stored.names(peer.name) ? 1 << peer.index : 0;
     }
@@ -271,7 +272,7 @@ final class World implements Cloneable {
       all += peer != host && host.counts(peer) ? 1 : 0;
     }
     boolean counts = 2 * members > all || (2 * members == all && !host.witnessSilent);
-    int ticksMax = model.has(Option.SYNCHRONOUS) && model.fences() ? 4 : 2;
+    int ticksMax = !model.fences() ? 2 : model.has(Option.SYNCHRONOUS) ? 4 : 3;
     for (ModelHost peer : hosts) {
       Known known = host.known[peer.index];
       if (peer != host && known.contact() == Contact.MISSING && host.counts(peer)) {
