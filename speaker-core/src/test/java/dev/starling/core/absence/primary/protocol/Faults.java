@@ -96,6 +96,11 @@ final class Faults {
   }
 
   private static void replaceDisk(World world, ModelHost host, Memory terms) {
+    // If this host holds the newest term, no peer can tell whether a client has written in it.
+    Term last = host.stored.served();
+    world.dataIsLost |=
+        last.isHeldBy(host.name)
+            && world.hosts.stream().allMatch(it -> it.stored.served().number() <= last.number());
     host.stored = terms;
     host.cutPower();
     host.current = false;

@@ -109,9 +109,12 @@ class PrimaryCheckerTest {
     noHistoryBreaksAnInvariant(name, model);
   }
 
+  /** The faults that are left out cannot strike a pair at rest. */
   @Tag("long")
   @ParameterizedTest(name = "{0}")
-  @EnumSource(Model.Fault.class)
+  @EnumSource(
+      mode = EnumSource.Mode.MATCH_NONE,
+      names = "COMMAND_.*|SPLIT_WITH_ROUTER|OLD_DISK|PEER_ADDED|RENAME")
   void norDoAnyTwoFaultsOfAPair(Model.Fault first) {
     Checker.Result result = Checker.check(PAIR, first);
     System.out.println(first + " and any other fault: " + result.states() + " states");
