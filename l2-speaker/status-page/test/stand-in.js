@@ -48,8 +48,10 @@ export async function startStandIn() {
     state.requests++;
     if (path === state.hanging) return;
     if (!url.pathname.startsWith(PREFIX)) send(404, "text/plain", "outside the prefix");
-    else if (route && state.refusal) send(503, "text/plain", state.refusal);
-    else if (route) send(200, "application/json", JSON.stringify(route(url.searchParams)));
+    else if (route && state.refusal) {
+      response.setHeader("Starling-Waiting", "empty");
+      send(503, "text/plain", state.refusal);
+    } else if (route) send(200, "application/json", JSON.stringify(route(url.searchParams)));
     else send(200, TYPES.get(path.split(".")[1] ?? ""), await readFile(new URL(path, FILES)));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");

@@ -174,7 +174,7 @@ class ParsersTest {
           Map.entry("dev.starling.status.answer.Answer", "CommandFuzzTest"),
           Map.entry(SPEAKER + "report.overview.CommandRoute", "CommandFuzzTest"),
           Map.entry("dev.starling.status.cluster.RoutedIps", "OverviewFuzzTest"),
-          Map.entry("dev.starling.status.cluster.Drain", "OverviewFuzzTest"),
+          Map.entry("dev.starling.core.cluster.DrainReport", "OverviewFuzzTest"),
           Map.entry(SCRIPT + "Tokens", "ScriptFuzzTest"),
           Map.entry("dev.starling.settings.host.Gateways", "GatewaysFuzzTest"));
 

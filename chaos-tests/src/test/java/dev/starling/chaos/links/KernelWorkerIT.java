@@ -287,9 +287,13 @@ class KernelWorkerIT extends KernelCase {
     peer.run("nft", echo);
     try (var probes = new ProbedPeer(host, peer)) {
       probes.awaitReplies(3);
+      assertThat(probes.answers(peer.address(false))).isTrue();
+      assertThat(probes.answers(peer.address(true))).isTrue();
       // Like a switch that answers broadcasts for a dead host.
       peer.run("nft", unicast);
       probes.awaitMisses(12);
+      assertThat(probes.answers(peer.address(false))).isFalse();
+      assertThat(probes.answers(peer.address(true))).isFalse();
       peer.run("nft", "flush ruleset\n" + unicast);
       probes.awaitReplies(3);
     }

@@ -10,6 +10,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.hostprobe.HostProbes;
 import dev.starling.speaker.hostprobe.ProbingCard;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,13 @@ final class ProbedPeer implements HostProbes.Network, AutoCloseable {
 
   private long replies(long id) {
     return Objects.requireNonNull(last.get(id)).replies();
+  }
+
+  /** Asks once whether the peer's host answers, as the rules against a dead node's Pods do. */
+  boolean answers(ServiceIp ip) {
+    var answer = probes.ask("eth0", ip, /* knownMac= */ null, Duration.ofMillis(100), 2);
+    soon().until(answer::isDone);
+    return answer.join();
   }
 
   void awaitMisses(int inARow) {

@@ -178,8 +178,7 @@ public final class SpeakerClient {
       throws IOException {
     String text = new String(body, StandardCharsets.UTF_8).strip().replaceAll("\\p{Cntrl}", " ");
     // A speaker without a key has no state yet, and answers with the cause.
-    // For 0.5 members: they send no header, so only the words tell.
-    if (waiting || text.startsWith("waiting for a key: ")) {
+    if (waiting) {
       return new Failure("the speaker is " + text);
     }
     if (text.startsWith("{\"error\":")) {

@@ -3,10 +3,10 @@ package dev.starling.cli.drain;
 import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.feature.CommandFeatures;
+import dev.starling.core.cluster.DrainReport;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.status.cluster.ClusterStatus;
-import dev.starling.status.cluster.Drain;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.json.Json;
 import java.util.List;
@@ -37,7 +37,9 @@ record NodeState(ClusterStatus.Node entry) {
   }
 
   List<String> drainReasons() {
-    return report().state().equals("DRAINING") ? Drain.parse(report().why()).reasons() : List.of();
+    return report().state().equals("DRAINING")
+        ? DrainReport.decode(report().why()).reasons()
+        : List.of();
   }
 
   /** Whether a report is due and has not come. The node's routes are then unknown. */
@@ -46,7 +48,7 @@ record NodeState(ClusterStatus.Node entry) {
   }
 
   boolean isHandingOver() {
-    return Drain.parse(report().why()).handingOver();
+    return DrainReport.decode(report().why()).handingOver();
   }
 
   /**

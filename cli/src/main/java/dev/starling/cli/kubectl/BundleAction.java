@@ -159,10 +159,7 @@ record BundleAction() implements ClusterCommand.Action {
 
   private static String own(Kubectl kubectl, DaemonSetPod pod) {
     try (Child child = ExecAction.exec(kubectl, pod, "bundle", List.of("--output=-"))) {
-      if (child.awaitEnd(EXEC_LIMIT) && child.error().contains("unknown command 'bundle'")) {
-        throw new Failure("it is too old; add the output of 'status' and 'doctor' yourself");
-      }
-      return output(child, Duration.ZERO, pod.right("exec"));
+      return output(child, EXEC_LIMIT, pod.right("exec"));
     }
   }
 

@@ -56,9 +56,6 @@ record ExecAction(Command command) implements ClusterCommand.Action {
     if (child.exitCode() != 0 && !error.contains(REMOTE_EXIT)) {
       throw Kubectl.failure(child, right(pod));
     }
-    if (error.contains("unknown command '" + name() + "'")) {
-      throw new Failure("the speaker on " + pod.node() + " has no " + name() + "; upgrade it");
-    }
     console.out().print(child.output());
     error.lines().filter(line -> !line.startsWith(REMOTE_EXIT)).forEach(console.err()::println);
     return child.exitCode();

@@ -25,7 +25,6 @@ class SpeakerClientTest {
   @ParameterizedTest
   @CsvSource({
     "Starling-Waiting, without a key: It is empty., the speaker is without a key",
-    "Other, waiting for a key: It is empty., the speaker is waiting for a key",
     "Other, without a key: It is empty., answers 503"
   })
   void aSpeakerWithoutAKeyIsKnownByItsHeaderOrTheWordsOfTheLastRelease(

@@ -109,7 +109,7 @@ final class KubectlPluginTest {
         .contains("OOMKilled", "port: 81", "speaker on n3 =====\nits own bundle")
         .contains("previous log of speaker on n1 =====\nf.yaml:2:1: unknown key <hidden>")
         .contains("- speaker on n1: kubectl: error: container not found")
-        .contains("- speaker on n2: it is too old", "- Events: you need", "- 1 more speaker");
+        .contains("unknown command 'bundle'", "- Events: you need", "- 1 more speaker");
     assertThat(cluster.calls()).noneMatch(call -> call.contains("secret"));
   }
 

@@ -5,20 +5,17 @@ import dev.starling.kube.deadnode.hosts.HostProbeResult;
 import dev.starling.kube.deadnode.hosts.HostProbeResult.Way;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds out whether another node's host is alive, without the help of its speaker. Thread-safe.
@@ -38,16 +35,24 @@ public final class DeadNodeProber {
   public static final int KUBELET_PORT = 10_250;
 
   private static final int ROUNDS = 3;
-  private static final int REPLIES_MAX = 8;
+  private static final Duration ROUND = Duration.ofMillis(100);
   private static final int POLLS = 10;
-  private static final long POLL_MILLIS = 10;
-  private static final long CONFIRM_MILLIS = 50;
 
-  private final Predicate<InetAddress> solicit;
+  /** How long after the last round the thread that probes hosts may give its verdict. */
+  private static final int LATE_POLLS = 20;
+
+  private final Neighbours neighbours;
   private final int port;
-  private final Set<Awaited> awaited = ConcurrentHashMap.newKeySet();
 
-  private record Awaited(List<ServiceIp> addresses, BlockingQueue<ServiceIp> replies) {}
+  /** Has the hosts on this node's links probed by ARP or NDP. */
+  @FunctionalInterface
+  public interface Neighbours {
+    /**
+     * Returns, for each link that leads to the address, whether the host answers one of so many
+     * probes, each within {@code wait}. Cancelling a result ends its probes.
+     */
+    List<CompletableFuture<Boolean>> ask(ServiceIp ip, Duration wait, int probes);
+  }
 
   private enum Connection {
     PENDING,
@@ -55,19 +60,9 @@ public final class DeadNodeProber {
     FAILED
   }
 
-  /** {@code solicit} sends one ARP request or solicitation, and returns whether it has. */
-  public DeadNodeProber(Predicate<InetAddress> solicit, int port) {
-    this.solicit = solicit;
+  public DeadNodeProber(Neighbours neighbours, int port) {
+    this.neighbours = neighbours;
     this.port = port;
-  }
-
-  /** Takes a reply, on a capture's thread. */
-  public void neighbourAnswered(ServiceIp neighbour) {
-    for (Awaited each : awaited) {
-      if (each.addresses().contains(neighbour)) {
-        var _ = each.replies().offer(neighbour);
-      }
-    }
   }
 
   public HostProbeResult probe(List<ServiceIp> addresses) throws InterruptedException {
@@ -75,56 +70,54 @@ public final class DeadNodeProber {
   }
 
   public HostProbeResult probe(List<ServiceIp> addresses, int rounds) throws InterruptedException {
-    var waiting = new Awaited(addresses, new ArrayBlockingQueue<>(REPLIES_MAX));
+    List<CompletableFuture<Boolean>> asked = new ArrayList<>();
     List<SocketChannel> channels = new ArrayList<>();
-    awaited.add(waiting);
     try {
-      return probe(waiting, channels, rounds);
+      addresses.forEach(ip -> asked.addAll(neighbours.ask(ip, ROUND, rounds)));
+      return await(addresses, asked, channels, rounds * POLLS);
     } finally {
-      awaited.remove(waiting);
+      asked.forEach(it -> it.cancel(false));
       channels.forEach(DeadNodeProber::close);
     }
   }
 
-  private HostProbeResult probe(Awaited waiting, List<SocketChannel> channels, int rounds)
+  private HostProbeResult await(
+      List<ServiceIp> addresses,
+      List<CompletableFuture<Boolean>> asked,
+      List<SocketChannel> channels,
+      int polls)
       throws InterruptedException {
-    Set<Way> tried = EnumSet.allOf(Way.class);
-    for (int round = 0; round < rounds; round++) {
-      if (waiting.addresses().stream().filter(ip -> solicit.test(ip.address())).count() == 0) {
-        tried.remove(Way.NEIGHBOUR);
+    Set<Way> tried = EnumSet.of(Way.TCP);
+    BooleanSupplier judged = () -> asked.stream().allMatch(CompletableFuture::isDone);
+    for (int poll = 0;
+        poll < polls || (poll < polls + LATE_POLLS && !judged.getAsBoolean());
+        poll++) {
+      Thread.sleep(ROUND.dividedBy(POLLS));
+      if (hasAnswered(asked)) {
+        break;
       }
-      for (int poll = 0; poll < POLLS; poll++) {
-        ServiceIp reply = waiting.replies().poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        if (reply != null && askAgain(reply, waiting)) {
-          return new HostProbeResult(tried, Way.NEIGHBOUR);
-        }
-        // TCP follows a poll later, so that a neighbour's kubelet logs no aborted handshake.
-        Set<Connection> states = EnumSet.noneOf(Connection.class);
-        if (poll == 0) {
-          waiting.addresses().forEach(ip -> states.add(connect(ip, channels)));
-        }
-        channels.forEach(channel -> states.add(state(channel)));
-        if (states.contains(Connection.ANSWERED)) {
-          return new HostProbeResult(tried, Way.TCP);
-        }
-        // An ICMP error may come from the host's firewall, so it is no silence.
-        if (states.contains(Connection.FAILED)) {
-          tried.remove(Way.TCP);
-        }
+      // TCP follows a poll later, so that a neighbour's kubelet logs no aborted handshake.
+      Set<Connection> states = EnumSet.noneOf(Connection.class);
+      if (poll < polls && poll % POLLS == 0) {
+        addresses.forEach(ip -> states.add(connect(ip, channels)));
+      }
+      channels.forEach(channel -> states.add(state(channel)));
+      if (states.contains(Connection.ANSWERED)) {
+        return new HostProbeResult(tried, Way.TCP);
+      }
+      // An ICMP error may come from the host's firewall, so it is no silence.
+      if (states.contains(Connection.FAILED)) {
+        tried.remove(Way.TCP);
       }
     }
-    return new HostProbeResult(tried, null);
+    if (!asked.isEmpty() && judged.getAsBoolean()) {
+      tried.add(Way.NEIGHBOUR);
+    }
+    return new HostProbeResult(tried, hasAnswered(asked) ? Way.NEIGHBOUR : null);
   }
 
-  /**
-   * Asks again, and returns whether the host answers. The first reply may be a switch's, to a
-   * broadcast of the kernel or of another part of this speaker, and only the host answers each
-   * unicast.
-   */
-  private boolean askAgain(ServiceIp ip, Awaited waiting) throws InterruptedException {
-    waiting.replies().clear();
-    return solicit.test(ip.address())
-        && waiting.replies().poll(CONFIRM_MILLIS, TimeUnit.MILLISECONDS) != null;
+  private static boolean hasAnswered(List<CompletableFuture<Boolean>> asked) {
+    return asked.stream().anyMatch(it -> it.getNow(false));
   }
 
   private Connection connect(ServiceIp ip, List<SocketChannel> channels) {

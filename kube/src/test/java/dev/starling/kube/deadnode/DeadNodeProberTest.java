@@ -11,14 +11,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +25,7 @@ class DeadNodeProberTest {
   @Test
   void anAcceptedConnectionIsAnAnswer() throws IOException, InterruptedException {
     try (ServerSocket kubelet = new ServerSocket(0, 4, LOOPBACK)) {
-      assertThat(new DeadNodeProber(_ -> false, kubelet.getLocalPort()).probe(HOST))
+      assertThat(new DeadNodeProber((_, _, _) -> List.of(), kubelet.getLocalPort()).probe(HOST))
           .isEqualTo(new HostProbeResult(Set.of(Way.TCP), Way.TCP));
     }
   }
@@ -40,25 +35,11 @@ class DeadNodeProberTest {
     try (Socket notListening = new Socket()) {
       notListening.bind(new InetSocketAddress(LOOPBACK, 0));
 
-      assertThat(new DeadNodeProber(_ -> true, notListening.getLocalPort()).probe(HOST).answered())
+      assertThat(
+              new DeadNodeProber(answering(false), notListening.getLocalPort())
+                  .probe(HOST)
+                  .answered())
           .isEqualTo(Way.TCP);
-    }
-  }
-
-  @Test
-  void aSingleReplyMayBeASwitchsAndIsNoAnswer() throws IOException, InterruptedException {
-    try (ServerSocket kubelet = new ServerSocket(0, 4, LOOPBACK)) {
-      Queue<DeadNodeProber> once = new ArrayDeque<>();
-      Predicate<InetAddress> stray =
-          ip -> {
-            Optional.ofNullable(once.poll())
-                .ifPresent(it -> it.neighbourAnswered(new ServiceIp(ip)));
-            return true;
-          };
-      var prober = new DeadNodeProber(stray, kubelet.getLocalPort());
-      once.add(prober);
-
-      assertThat(prober.probe(HOST).answered()).isEqualTo(Way.TCP);
     }
   }
 
@@ -66,17 +47,27 @@ class DeadNodeProberTest {
   void aNeighbourThatAnswersGetsNoConnection() throws IOException, InterruptedException {
     try (ServerSocketChannel kubelet = ServerSocketChannel.open()) {
       kubelet.bind(new InetSocketAddress(LOOPBACK, 0)).configureBlocking(false);
-      AtomicReference<DeadNodeProber> prober = new AtomicReference<>();
-      Predicate<InetAddress> answered =
-          ip -> {
-            Objects.requireNonNull(prober.get()).neighbourAnswered(new ServiceIp(ip));
-            return true;
-          };
-      var made = new DeadNodeProber(answered, kubelet.socket().getLocalPort());
-      prober.set(made);
+      var prober = new DeadNodeProber(answering(true), kubelet.socket().getLocalPort());
 
-      assertThat(made.probe(HOST).answered()).isEqualTo(Way.NEIGHBOUR);
+      assertThat(prober.probe(HOST).answered()).isEqualTo(Way.NEIGHBOUR);
       assertThat(kubelet.accept()).isNull();
     }
+  }
+
+  @Test
+  void onlyProbesThatHaveLeftProveASilence() throws InterruptedException {
+    // TCP cannot connect to a multicast address, and sends nothing.
+    List<ServiceIp> host = List.of(ServiceIp.of("224.0.0.1"));
+    var unsent = new CompletableFuture<Boolean>();
+
+    assertThat(new DeadNodeProber(answering(false), 1).probe(host, 1))
+        .isEqualTo(new HostProbeResult(Set.of(Way.NEIGHBOUR), null));
+    assertThat(new DeadNodeProber((_, _, _) -> List.of(unsent), 1).probe(host, 1))
+        .isEqualTo(new HostProbeResult(Set.of(), null));
+    assertThat(unsent).isCancelled();
+  }
+
+  private static DeadNodeProber.Neighbours answering(boolean answers) {
+    return (_, _, _) -> List.of(CompletableFuture.completedFuture(answers));
   }
 }

@@ -14,6 +14,7 @@ import dev.starling.speaker.connections.deadpods.DeadPods;
 import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.feature.ClusterContext;
 import dev.starling.speaker.feature.FeatureEdge;
+import dev.starling.speaker.hostprobe.HostProbes;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.source.PlanSource;
@@ -61,14 +62,18 @@ final class DeadPodWiring {
 
   /**
    * Call it before the plan source starts to watch. It also attaches the features to the cluster,
-   * because the links report their neighbours' replies to one prober, which all must share.
+   * which share the prober.
    */
-  void start(PlanSource plans, PortTable ports, Loop loop, Membership membership) {
+  void start(
+      PlanSource plans, PortTable ports, HostProbes hosts, Loop loop, Membership membership) {
     if (deadPods == null) {
       return;
     }
-    var prober = new DeadNodeProber(ports::solicit, DeadNodeProber.KUBELET_PORT);
-    ports.onNeighbourReply(prober::neighbourAnswered);
+    var prober =
+        new DeadNodeProber(
+            (ip, wait, probes) ->
+                ports.onLinksOf(ip, (link, mac) -> hosts.ask(link, ip, mac, wait, probes)),
+            DeadNodeProber.KUBELET_PORT);
     plans.supply(deadPods);
     deadPods.prepare(prober, () -> isConnected(loop.status(STATUS_LIMIT)));
     var cluster = new ClusterContext(plans, loop, membership, prober);

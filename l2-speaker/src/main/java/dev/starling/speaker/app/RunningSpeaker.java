@@ -367,7 +367,7 @@ final class RunningSpeaker {
     reloader = reloading;
     reloading.start();
     bgp.listen(plans::routesChanged);
-    deadPods.start(plans, ports, loop, membership);
+    deadPods.start(plans, ports, hostProbes, loop, membership);
     plans.watch(reloading::secretChanged, () -> isKeySettled(reloading));
     problems.start(timer);
     var status =

@@ -1,5 +1,6 @@
 package dev.starling.speaker.hostprobe;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.step.hosts.ProbeOrder;
@@ -11,20 +12,26 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.HostProber;
 import dev.starling.speaker.routine.Routine;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes {@link Effect.ProbeHosts}: one thread that runs the {@link ProbeSchedule} on sockets of
  * its own. It reads them itself before each verdict, so a reply that a busy loop or capture thread
  * has not seen yet is no miss. It also works on links that the speaker does not capture, as with
- * BGP alone.
+ * BGP alone. Other threads have a single host probed by {@link #ask}.
  */
 public final class HostProbes {
   /** The sockets stay open for the next late heartbeat, because a close blocks for milliseconds. */
@@ -43,6 +50,22 @@ public final class HostProbes {
 
   private record Way(String link, boolean ipv6) {}
 
+  /** One call of {@link #ask}. */
+  private record Question(ProbeOrder order, int probes, CompletableFuture<Boolean> answer) {
+    /** The reply to a broadcast may be a switch's, so it is no answer. */
+    void observe(ProbeTally seen) {
+      if (seen.replies() > (order.knownMac() == null ? 1 : 0)) {
+        answer.complete(true);
+      } else if (seen.misses() >= probes) {
+        answer.complete(false);
+      }
+    }
+  }
+
+  /** By the id of the order. These are negative, and those of the core positive. */
+  private final Map<Long, Question> questions = new ConcurrentHashMap<>();
+
+  private final AtomicLong lastQuestion = new AtomicLong();
   private final Routine routine = new Routine();
   private final ProbeSchedule schedule = new ProbeSchedule();
   private final Map<Way, HostProbeSockets> sockets = new HashMap<>();
@@ -77,6 +100,25 @@ public final class HostProbes {
     routine.wake();
   }
 
+  /**
+   * Probes a host until it answers, or has missed so many probes, and returns whether it has
+   * answered. The result stays open while no probe can be sent, so the caller cancels it in the
+   * end.
+   */
+  public CompletableFuture<Boolean> ask(
+      String link, ServiceIp ip, @Nullable MacAddress knownMac, Duration wait, int probes) {
+    var order =
+        new ProbeOrder(
+            lastQuestion.decrementAndGet(),
+            new ProbeTarget.OnLink(link, ip, /* macs= */ null, ProbeTarget.Proof.SAME_CARD),
+            new ProbeOrder.Pace(wait.toNanos(), wait.toNanos()),
+            knownMac);
+    var question = new Question(order, probes, new CompletableFuture<>());
+    questions.put(order.id(), question);
+    routine.wake();
+    return question.answer;
+  }
+
   public void stop() {
     routine.stop();
   }
@@ -84,8 +126,7 @@ public final class HostProbes {
   /** Returns the time until the next turn. */
   private long turn() {
     long now = System.nanoTime();
-    List<ProbeOrder> current = orders;
-    schedule.order(current, now);
+    List<ProbeOrder> current = schedule(now);
     missing.retainAll(current.stream().map(ProbeOrder::id).toList());
     if (current.isEmpty()) {
       return rest(now);
@@ -96,6 +137,9 @@ public final class HostProbes {
             open.read((ip, mac) -> schedule.replied(way.link, ip, mac), schedule::echoed));
     routed.ifPresent(open -> open.read(schedule::echoed));
     Map<Long, ProbeTally> news = schedule.judge(now);
+    if (news.entrySet().removeIf(it -> answerQuestion(it.getKey(), it.getValue()))) {
+      current = schedule(now);
+    }
     for (ProbeSchedule.Probe probe : schedule.due(now)) {
       if (send(probe)) {
         schedule.sent(probe, System.nanoTime());
@@ -106,6 +150,26 @@ public final class HostProbes {
       resolveNextHops(current, news);
     }
     return schedule.deadlineNanos() - System.nanoTime();
+  }
+
+  /** Passes the core's orders and the open questions to the schedule, and returns them. */
+  private List<ProbeOrder> schedule(long nowNanos) {
+    List<ProbeOrder> all = orders;
+    if (!questions.isEmpty()) {
+      questions.values().removeIf(it -> it.answer.isDone());
+      all = Stream.concat(all.stream(), questions.values().stream().map(Question::order)).toList();
+    }
+    schedule.order(all, nowNanos);
+    return all;
+  }
+
+  /** Returns false if the result is for the core. */
+  private boolean answerQuestion(long id, ProbeTally seen) {
+    Question question = questions.get(id);
+    if (question != null) {
+      question.observe(seen);
+    }
+    return question != null;
   }
 
   private long rest(long nowNanos) {

@@ -209,7 +209,7 @@ final class ConfigReader {
       } else if (listed == null) {
         String entry = ", or an entry of peers with the name " + Faults.shown(node);
         boolean hasPeers = !node.isEmpty() && file.has(Settings.PEERS);
-        value.fault("is missing", hasPeers ? remedy + entry : remedy);
+        value.fault(Section.MISSING, hasPeers ? remedy + entry : remedy);
       }
       return listed;
     }

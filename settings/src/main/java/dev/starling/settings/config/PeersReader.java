@@ -59,7 +59,7 @@ final class PeersReader {
     if (value.isEmpty()) {
       if (!oneNodeCluster) {
         noneGiven(
-            file, file.raw(Settings.PEERS.name()) == null ? "is missing" : "is an empty list");
+            file, file.raw(Settings.PEERS.name()) == null ? Section.MISSING : "is an empty list");
       }
       return List.of();
     }

@@ -164,7 +164,7 @@ public final class RedactedSettings {
     return WORD.matcher(scalar.text()).matches()
         && faults.size() <= Faults.MAX_TOLD
         && faults.stream()
-            .noneMatch(it -> it.line() == scalar.line() && !it.problem().equals("is missing"));
+            .noneMatch(it -> it.line() == scalar.line() && !it.problem().equals(Section.MISSING));
   }
 
   private static boolean isHarmless(String value) {

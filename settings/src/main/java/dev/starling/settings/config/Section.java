@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
 public final class Section {
+  /** The problem of a required setting that is absent, which puts no value in doubt. */
+  static final String MISSING = "is missing";
+
   private final YamlNode node;
   private final String prefix;
   private final String path;
@@ -138,7 +141,7 @@ public final class Section {
     YamlNode value = raw(setting.name());
     if (value == null && setting.required() && readable()) {
       String remedy = "give it (" + setting.form() + "): " + firstSentence(setting.doc());
-      fault(setting, "is missing", remedy);
+      fault(setting, MISSING, remedy);
     }
     YamlNode given = value == null || isUnset(value, setting) ? null : value;
     var place =

@@ -59,7 +59,7 @@ public final class DrainState {
 
   /** Returns the reason and the progress of the drain, for the status. */
   public String describe() {
-    return reason + (drained ? "; drained" : "; handing over");
+    return new DrainReport(List.of(reason), !drained).encode();
   }
 
   public boolean hasLeft() {

@@ -5,6 +5,7 @@ import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.Plan;
 import dev.starling.core.cluster.WeakEvidence.Phase;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -72,10 +73,10 @@ final class NeighbourMonitor {
       if (untilProbe == 0) {
         untilProbe = ROUNDS_PER_PROBE;
         if (valid && reply != null) {
-          effects.add(new Effect.ProbeLink(link.name(), reply.target(), reply.mac()));
+          effects.add(OwnLinks.probe(link.name(), reply.target(), reply.mac()));
         }
         if (silentRounds >= ROUNDS_PER_PROBE) {
-          effects.add(new Effect.ProbeNeighbours(link.name()));
+          effects.add(OwnLinks.askNeighbours(link.name()));
         }
       }
       untilProbe--;

@@ -164,7 +164,7 @@ final class Parts {
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
         // plan.
         quorums,
-        new GraceServiceProbes(restarts, local, table),
+        new GraceServiceProbes(restarts, local, table, step.hosts()),
         restarts,
         ownership,
         new InputLog(step, local.members(), table),

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The evidence that this host's own links work: when a <i>witness</i> has last replied on each. A
- * witness is a neighbour outside the cluster, usually the router. All probes of witnesses leave
- * through this class, and it records every reply, whichever part has asked.
+ * witness is a neighbour outside the cluster, usually the router. All probes that test a link leave
+ * through this class, also those to a peer or another neighbour in place of a witness. It records
+ * every reply of a witness, whichever part has asked.
  *
  * <p>When n2 hears nothing of n1, either n1 has failed or n2 is cut off. A witness's reply from
  * after that silence began rules the second out. Each reader asks at its own pace and keeps its own
@@ -108,9 +109,14 @@ public final class OwnLinks {
     witnesses(name).forEach(ip -> out.frame(probe(name, ip, null)));
   }
 
-  /** Returns the probe of one witness, by unicast if its MAC address is given. */
-  public static Effect probe(String name, ServiceIp witness, @Nullable MacAddress mac) {
-    return new Effect.ProbeLink(name, witness, mac);
+  /** Returns the probe of one neighbour, by unicast if its MAC address is given. */
+  public static Effect probe(String name, ServiceIp neighbour, @Nullable MacAddress mac) {
+    return new Effect.ProbeLink(name, neighbour, mac);
+  }
+
+  /** Returns the probes of a few machines that have been seen on the link. */
+  public static Effect askNeighbours(String name) {
+    return new Effect.ProbeNeighbours(name);
   }
 
   /**

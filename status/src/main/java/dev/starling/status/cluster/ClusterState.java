@@ -3,6 +3,7 @@ package dev.starling.status.cluster;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.cluster.DrainReport;
 import dev.starling.core.cluster.DrainState;
 import dev.starling.core.ownership.IpRanking;
 import dev.starling.core.ownership.placement.Standings;
@@ -87,19 +88,21 @@ public record ClusterState(
       return member.settled() ? "ACTIVE" : "SETTLING";
     }
 
-    /** Whether only the label that kubeadm gives each control-plane node drains it. */
     boolean isHandingOver() {
-      return Drain.parse(reported().why()).handingOver();
+      return DrainReport.decode(reported().why()).handingOver();
     }
 
     /** Whether the node drains only for a member that is too old, which has its own finding. */
     boolean standsAside() {
-      return Drain.parse(reported().why()).reasons().equals(List.of(DrainState.MEMBER_TOO_OLD));
+      return DrainReport.decode(reported().why())
+          .reasons()
+          .equals(List.of(DrainState.MEMBER_TOO_OLD));
     }
 
+    /** Whether only the label that kubeadm gives each control-plane node drains it. */
     boolean isExcluded() {
       return member != null
-          && Drain.parse(reported().why()).reasons().equals(List.of("EXCLUDE_LABEL"));
+          && DrainReport.decode(reported().why()).reasons().equals(List.of("EXCLUDE_LABEL"));
     }
 
     boolean isOnKubernetes() {

@@ -1,11 +1,11 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.core.ProblemCatalog;
+import dev.starling.core.cluster.DrainReport;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.Fault;
 import dev.starling.status.cluster.ClusterStatus;
-import dev.starling.status.cluster.Drain;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.node.FirstFault;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class MemberCheck {
       return Topic.SPEAKER.pass(
           view.node() + " owns no IP, as its label exclude-from-external-load-balancers asks.");
     }
-    String why = String.join(", ", Drain.parse(view.report().why()).reasons());
+    String why = String.join(", ", DrainReport.decode(view.report().why()).reasons());
     return Topic.SPEAKER.warning(
         view.node() + " is drained" + (why.isEmpty() ? "." : " (" + why + ")."),
         "When the maintenance is over, run 'starling undrain'. It names a reason that it cannot"

@@ -2,12 +2,12 @@ package dev.starling.kube.deadnode.avoid;
 
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.hosts.Baseline;
 import dev.starling.kube.deadnode.hosts.HostProbeResult;
 import dev.starling.kube.deadnode.hosts.Timer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
  * also need n1's own port to work, or a node with a pulled cable would find all others dead and end
  * its clients' connections.
  *
- * <p>A firewall that drops the probes looks like a dead host. So n1 also probes n3 while it hears
- * its speaker, and remembers which way gets an answer: the <i>baseline</i>. Only silence on that
- * way counts, or on ARP and neighbour solicitation while there is no baseline. A host that answers
- * nothing while its speaker is heard is reported, and never counts as silent.
+ * <p>Silence counts only on the way of the host's {@link Baseline}, or on ARP and neighbour
+ * solicitation while there is none yet. A host that answers nothing while its speaker is heard is
+ * reported, and never counts as silent.
  *
  * <p>{@code SilentHostsSimTest} has the cases, such as {@code
  * aDeathPassesThroughTheStagesAndEndsWithAnAnswer} and {@code aFirewallIsReportedAndIsNoSilence}.
@@ -78,7 +77,7 @@ public final class SilentHosts {
     final Timer retained = new Timer();
     List<ServiceIp> addresses = List.of();
     @Nullable HostProbe pending;
-    HostProbeResult.@Nullable Way baseline;
+    final Baseline baseline = new Baseline();
     @Nullable Stage stage;
     boolean expected;
     boolean heard;
@@ -87,9 +86,6 @@ public final class SilentHosts {
     boolean bare;
 
     boolean missedOnce;
-
-    /** The probes in a row that got no answer while the speaker was heard, up to two. */
-    int unanswered;
 
     int answers;
 
@@ -101,7 +97,7 @@ public final class SilentHosts {
     boolean needsProbe() {
       return pending == null
           && !addresses.isEmpty()
-          && (!heard || baseline != HostProbeResult.Way.NEIGHBOUR);
+          && (!heard || baseline.way() != HostProbeResult.Way.NEIGHBOUR);
     }
   }
 
@@ -123,7 +119,7 @@ public final class SilentHosts {
           List<ServiceIp> next = hosts.getOrDefault(node, List.of());
           if (!next.isEmpty() && !next.equals(peer.addresses)) {
             peer.addresses = next;
-            peer.baseline = null;
+            peer.baseline.forgetWay();
             startOver(peer);
           }
         });
@@ -182,12 +178,12 @@ public final class SilentHosts {
     peer.pending = null;
     if (result.answered() != null) {
       startOver(peer);
-      peer.baseline = result.answered();
-      peer.unanswered = 0;
+      peer.baseline.learn(result);
       peer.answers = Math.min(peer.answers + 1, ANSWERS_MAX);
     } else if (peer.heard) {
-      peer.unanswered = Math.min(peer.unanswered + 1, 2);
-      peer.pause.start(nowNanos, peer.unanswered == 1 ? SLOW_MILLIS : BASELINE_RETRY_MILLIS);
+      peer.baseline.learn(result);
+      peer.pause.start(
+          nowNanos, peer.baseline.ignoresProbes() ? BASELINE_RETRY_MILLIS : SLOW_MILLIS);
       return;
     } else if (peer.bare && !peer.missedOnce) {
       // No missing heartbeat confirms this miss.
@@ -201,10 +197,9 @@ public final class SilentHosts {
 
   /** Every neighbour answers ARP, but a firewall may drop each TCP probe. */
   private static boolean isSilence(Peer peer, HostProbeResult result) {
-    return peer.unanswered < 2
-        && result
-            .tried()
-            .contains(Objects.requireNonNullElse(peer.baseline, HostProbeResult.Way.NEIGHBOUR));
+    return peer.baseline.way() == null
+        ? !peer.baseline.ignoresProbes() && result.tried().contains(HostProbeResult.Way.NEIGHBOUR)
+        : peer.baseline.showsSilence(result);
   }
 
   /** Escalates by both misses and time, so that a pause of this process alone resets nothing. */
@@ -235,7 +230,7 @@ public final class SilentHosts {
       // But only a probe ends the refusal of a silent host's Pods.
       long otherMillis = peer.stage == null ? PAUSE_MAX_MILLIS : SLOW_MILLIS;
       return Math.max(
-          share, peer.baseline == HostProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : otherMillis);
+          share, peer.baseline.way() == HostProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : otherMillis);
     }
     boolean old =
         peer.misses > 0 && Instants.millisBetween(peer.sinceNanos, nowNanos) > LONG_SILENCE_MILLIS;
@@ -260,7 +255,7 @@ public final class SilentHosts {
   /** Returns the members whose death would go unnoticed, because their hosts answer no probe. */
   public List<String> unprobed() {
     return peers.entrySet().stream()
-        .filter(it -> it.getValue().heard && it.getValue().unanswered > 1)
+        .filter(it -> it.getValue().heard && it.getValue().baseline.ignoresProbes())
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -116,7 +116,7 @@ class DeadNodesTest {
   void anInternalErrorEndsOnlyTheMarkingAndIsReported() {
     var broken =
         new DeadNodeProber(
-            _ -> {
+            (_, _, _) -> {
               throw new IllegalStateException("a defect");
             },
             0);

@@ -6,7 +6,6 @@ import dev.starling.core.Event;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,8 +14,7 @@ import java.util.function.LongSupplier;
  *
  * @param ageNanos returns how long the current frame has waited in the capture
  */
-record LinkRadar(String link, EventQueue queue, LongSupplier ageNanos, Consumer<ServiceIp> replies)
-    implements Radar {
+record LinkRadar(String link, EventQueue queue, LongSupplier ageNanos) implements Radar {
   @Override
   public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
     offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
@@ -30,7 +28,6 @@ record LinkRadar(String link, EventQueue queue, LongSupplier ageNanos, Consumer<
   @Override
   public void probeAnswered(InetAddress neighbour, MacAddress mac) {
     offer(new Event.ProbeAnswered(link, new ServiceIp(neighbour), mac));
-    replies.accept(new ServiceIp(neighbour));
   }
 
   private void offer(Event event) {

@@ -24,8 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,6 @@ public final class PortTable implements LinkOutput {
   private Runnable proxiesChanged = () -> {};
   private volatile boolean silent;
   private boolean leaseLapsed;
-  private volatile Consumer<ServiceIp> neighbourReplies = _ -> {};
 
   public PortTable(LongSupplier clock, LongSupplier leaseUntilNanos) {
     this.clock = clock;
@@ -205,25 +203,17 @@ public final class PortTable implements LinkOutput {
   }
 
   /**
-   * Sends one ARP request or neighbour solicitation on each usable link that has {@code neighbour}
-   * in a subnet, and returns whether there is such a link. It is a unicast if the kernel knows the
-   * neighbour, because a switch with ARP suppression answers broadcasts for a dead host. Any thread
+   * Returns what {@code action} gives for each usable link that has {@code neighbour} in a subnet.
+   * It gets the link's name, and the neighbour's MAC address if the kernel knows that. Any thread
    * may call it.
    */
-  public boolean solicit(InetAddress neighbour) {
-    ServiceIp ip = new ServiceIp(neighbour);
-    return solicit(ip, port -> macOf(port, ip));
-  }
-
-  boolean solicit(ServiceIp ip, Function<Port, @Nullable MacAddress> macs) {
-    List<Port> onLink =
-        ports.values().stream()
-            .filter(
-                port -> port.linkAddresses().stream().anyMatch(own -> own.subnet().contains(ip)))
-            .filter(port -> port.state().usable())
-            .toList();
-    onLink.forEach(port -> port.probe(ip.address(), macs.apply(port)));
-    return !onLink.isEmpty();
+  public <T> List<T> onLinksOf(
+      ServiceIp neighbour, BiFunction<String, @Nullable MacAddress, T> action) {
+    return ports.values().stream()
+        .filter(it -> it.linkAddresses().stream().anyMatch(own -> own.subnet().contains(neighbour)))
+        .filter(port -> port.state().usable())
+        .map(port -> action.apply(port.name(), macOf(port, neighbour)))
+        .toList();
   }
 
   private @Nullable MacAddress macOf(Port port, ServiceIp neighbour) {
@@ -234,15 +224,6 @@ public final class PortTable implements LinkOutput {
         return null;
       }
     }
-  }
-
-  /** Reports each reply to a probe to {@code listener}, on a capture's thread. */
-  public void onNeighbourReply(Consumer<ServiceIp> listener) {
-    neighbourReplies = listener;
-  }
-
-  void neighbourAnswered(ServiceIp neighbour) {
-    neighbourReplies.accept(neighbour);
   }
 
   @Override

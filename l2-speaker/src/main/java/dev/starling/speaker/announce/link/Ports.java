@@ -289,7 +289,7 @@ public final class Ports {
         new Responder(
             host.clock,
             leaseUntilNanos,
-            new LinkRadar(name, queue, () -> table.frameAgeNanos(name), table::neighbourAnswered),
+            new LinkRadar(name, queue, () -> table.frameAgeNanos(name)),
             Responder.answerLimit());
     return new Port(name, host.opener, responder, this::linkEnded);
   }

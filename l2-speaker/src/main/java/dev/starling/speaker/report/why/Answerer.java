@@ -5,6 +5,7 @@ import static dev.starling.status.why.IpQuestion.cut;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.cluster.DrainReport;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.core.ownership.placement.Unfitness;
@@ -20,7 +21,6 @@ import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.settings.config.Nearest;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.status.StatusFeatures;
-import dev.starling.status.cluster.Drain;
 import dev.starling.status.json.FeatureFields;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.AssignmentStatus;
@@ -246,7 +246,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
 
   /** A speaker whose own Node is excluded drains, and has the cause only in its state. */
   private String ownCause(String otherwise) {
-    String cause = Drain.parse(node.state().why()).reasons().getFirst();
+    String cause = DrainReport.decode(node.state().why()).reasons().getFirst();
     return KubernetesReasons.node(cause).kind() == Reason.Kind.UNKNOWN ? otherwise : cause;
   }
 

@@ -39,17 +39,14 @@ class PortsTest extends PortsCase {
   }
 
   @Test
-  void aKnownHostIsSolicitedByUnicastWhichNoSwitchAnswers() {
+  void aNeighbourIsAskedOnlyOnTheLinksOfItsSubnet() {
     ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
-    ServiceIp host = ServiceIp.of("192.0.2.7");
 
-    table.solicit(host, _ -> STRANGER);
-    assertThat(MacAddress.read(opener.opened.getFirst().takeSent().getLast(), 0))
-        .isEqualTo(STRANGER);
-    table.solicit(host, _ -> null);
-    assertThat(MacAddress.read(opener.opened.getFirst().takeSent().getLast(), 0))
-        .isEqualTo(MacAddress.BROADCAST);
+    assertThat(table.onLinksOf(ServiceIp.of("192.0.2.7"), (String link, MacAddress _) -> link))
+        .containsExactly("eth0");
+    assertThat(table.onLinksOf(ServiceIp.of("203.0.113.7"), (String link, MacAddress _) -> link))
+        .isEmpty();
   }
 
   @Test

@@ -131,7 +131,7 @@ class RoutingWatchIT {
   }
 
   private static Port port() {
-    var radar = new LinkRadar("eth0", new EventQueue(() -> 0, _ -> {}), () -> 0, _ -> {});
+    var radar = new LinkRadar("eth0", new EventQueue(() -> 0, _ -> {}), () -> 0);
     var responder = new Responder(() -> 0, () -> 0, radar, Responder.answerLimit());
     Port port = new Port("eth0", new FakeOpener(), responder, (_, _, _) -> {});
     var ips = new TreeSet<>(List.of(ServiceIp.of("192.0.2.100"), ServiceIp.of("2001:db8::100")));

@@ -7,6 +7,7 @@ import dev.starling.core.Event;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
+import dev.starling.core.cluster.nodes.Departure;
 import dev.starling.core.cluster.nodes.InGrace;
 import dev.starling.core.health.serviceprobe.PeerPort;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
@@ -15,6 +16,10 @@ import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
+import dev.starling.core.step.hosts.HostEvidence;
+import dev.starling.core.step.hosts.ProbeOrder;
+import dev.starling.core.step.hosts.ProbeTarget;
+import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -23,7 +28,6 @@ import dev.starling.membership.MemberId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +79,9 @@ public final class GraceServiceProbes implements Part, FieldSource {
   /** The edge gives up long before this. */
   private static final long LIMIT_MILLIS = 5_000;
 
+  private static final ProbeOrder.Pace KERNEL_PACE = new ProbeOrder.Pace(100_000_000, 400_000_000);
+
+  private final HostEvidence.Reader hosts;
   private final RestartGrace grace;
   private final LocalNode local;
   private final MemberTable members;
@@ -101,13 +108,21 @@ public final class GraceServiceProbes implements Part, FieldSource {
   private final class Check {
     final List<PeerPort> ports;
 
-    /** The MAC addresses that have answered ARP or NDP in the open round. */
-    final Set<MacAddress> heard = new HashSet<>();
+    /** The probes of the node's kernel on each link. */
+    final List<WatchedHost> kernel;
 
     long dueNanos;
     int silentRounds;
 
-    Check(List<PeerPort> ports, long nowNanos) {
+    Check(List<PeerPort> ports, Departure host, long nowNanos) {
+      kernel =
+          host.addresses().entrySet().stream()
+              .map(
+                  on ->
+                      new ProbeTarget.OnLink(
+                          on.getKey(), on.getValue(), host.macs(), ProbeTarget.Proof.ANY_CARD))
+              .map(target -> new WatchedHost(target, KERNEL_PACE))
+              .toList();
       this.ports = ports;
       dueNanos = nowNanos;
     }
@@ -116,10 +131,13 @@ public final class GraceServiceProbes implements Part, FieldSource {
       return ports.containsAll(round.answered()) && ports.containsAll(round.silent());
     }
 
+    private boolean answersAt(MacAddress mac) {
+      return kernel.stream().anyMatch(it -> it.answers() && mac.equals(it.mac()));
+    }
+
     void record(Event.PeerProbed round, long nowNanos) {
       boolean silent =
-          round.answered().isEmpty()
-              && round.silent().stream().anyMatch(it -> heard.contains(it.mac()));
+          round.answered().isEmpty() && round.silent().stream().anyMatch(it -> answersAt(it.mac()));
       // A failed control proves nothing either way: it may have drawn a Pod of the absent node.
       boolean control =
           kubernetes
@@ -132,7 +150,9 @@ public final class GraceServiceProbes implements Part, FieldSource {
     }
   }
 
-  public GraceServiceProbes(RestartGrace grace, LocalNode local, OwnerTable table) {
+  public GraceServiceProbes(
+      RestartGrace grace, LocalNode local, OwnerTable table, HostEvidence evidence) {
+    hosts = evidence.newReader();
     this.grace = grace;
     this.local = local;
     members = local.members();
@@ -143,7 +163,6 @@ public final class GraceServiceProbes implements Part, FieldSource {
   public void subscribe(Subscriptions on) {
     on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
     on.report(Event.PeerProbed.class, (it, now, _) -> probed(it, now));
-    on.report(Event.ProbeAnswered.class, (it, _, _) -> answered(it.mac()));
   }
 
   private void plan(Event.PlanChanged changed) {
@@ -163,16 +182,6 @@ public final class GraceServiceProbes implements Part, FieldSource {
       remember(round, nowNanos);
     }
     return open != null;
-  }
-
-  /** A reply changes no fact, because only the end of the round reads it. */
-  private boolean answered(MacAddress mac) {
-    if (!checks.isEmpty()) {
-      allChecks()
-          .filter(check -> check.ports.stream().anyMatch(it -> it.mac().equals(mac)))
-          .forEach(check -> check.heard.add(mac));
-    }
-    return false;
   }
 
   private void remember(Event.PeerProbed round, long nowNanos) {
@@ -202,6 +211,7 @@ public final class GraceServiceProbes implements Part, FieldSource {
         out);
     checks.keySet().removeIf(member -> !isAbsent(member));
     passed.keySet().retainAll(members.members());
+    hosts.follow(allChecks().flatMap(it -> it.kernel.stream()).toList(), out::frame);
   }
 
   private boolean isAbsent(MemberId member) {
@@ -218,18 +228,18 @@ public final class GraceServiceProbes implements Part, FieldSource {
         // A host's ports take turns, and each may have passed minutes ago.
         before.keySet().removeIf(it -> !plan.targets().containsKey(it.port()));
       }
-      checks.put(member, checksOf(before.keySet(), nowNanos));
+      checks.put(member, checksOf(before.keySet(), absent.departure(), nowNanos));
     }
     checks.getOrDefault(member, List.of()).forEach(check -> advance(check, absent, nowNanos, out));
   }
 
-  private List<Check> checksOf(Set<PeerPort> ports, long nowNanos) {
+  private List<Check> checksOf(Set<PeerPort> ports, Departure host, long nowNanos) {
     return ports.stream()
         .collect(Collectors.partitioningBy(it -> kubernetes && it.port().ip().isIpv6()))
         .values()
         .stream()
         .filter(group -> !group.isEmpty())
-        .map(group -> new Check(group, nowNanos))
+        .map(group -> new Check(group, host, nowNanos))
         .toList();
   }
 
@@ -243,14 +253,9 @@ public final class GraceServiceProbes implements Part, FieldSource {
       proven.put(member, absent.endNanos);
     } else if (Instants.hasCome(check.dueNanos, nowNanos)) {
       check.dueNanos = Instants.after(nowNanos, LIMIT_MILLIS);
-      check.heard.clear();
       List<PeerPort> ports =
           check.ports.stream().filter(it -> shouldServe(absent.node(), it)).toList();
       if (!ports.isEmpty()) {
-        absent
-            .departure()
-            .addresses()
-            .forEach((link, host) -> out.frame(new Effect.ProbeLink(link, host, null)));
         out.send(new Effect.ProbePeer(member, ports));
       }
     }

@@ -3,7 +3,7 @@ package dev.starling.core.health.linkcheck;
 import static dev.starling.core.step.time.Instants.NEVER;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.Effect;
+import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -23,12 +23,7 @@ final class NeighbourProbe {
   /** The unanswered probes that mean silence. */
   static final int TRIES = 3;
 
-  /** Makes the probe of a neighbour, by unicast if its MAC address is given. */
-  interface Prober {
-    Effect probe(ServiceIp neighbour, @Nullable MacAddress mac);
-  }
-
-  private final Prober prober;
+  private final String link;
   private List<ServiceIp> targets = List.of();
   private @Nullable ServiceIp responder;
   private @Nullable MacAddress responderMac;
@@ -40,8 +35,8 @@ final class NeighbourProbe {
   private long dueNanos = NEVER;
   private int turn;
 
-  NeighbourProbe(Prober prober) {
-    this.prober = prober;
+  NeighbourProbe(String link) {
+    this.link = link;
   }
 
   boolean hasTargets() {
@@ -141,15 +136,15 @@ final class NeighbourProbe {
     outstanding = true;
     ServiceIp known = responder;
     if (known != null && misses == 0) {
-      out.send(prober.probe(known, responderMac));
+      out.send(OwnLinks.probe(link, known, responderMac));
       return;
     }
     // The neighbour may have a new MAC address, as after the failover of a router.
     ServiceIp first = known == null ? nextInTurn() : known;
-    out.send(prober.probe(first, null));
+    out.send(OwnLinks.probe(link, first, null));
     if (targets.size() > 1) {
       ServiceIp second = nextInTurn();
-      out.send(prober.probe(second.equals(first) ? nextInTurn() : second, null));
+      out.send(OwnLinks.probe(link, second.equals(first) ? nextInTurn() : second, null));
     }
   }
 

@@ -3,8 +3,6 @@ package dev.starling.core.health.linkcheck;
 import static dev.starling.core.step.time.Instants.NEVER;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.Effect;
-import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.time.Instants;
@@ -83,8 +81,8 @@ final class PathCheck {
   }
 
   PathCheck(String link) {
-    witnesses = new NeighbourProbe((ip, mac) -> OwnLinks.probe(link, ip, mac));
-    peers = new NeighbourProbe((ip, mac) -> new Effect.ProbeLink(link, ip, mac));
+    witnesses = new NeighbourProbe(link);
+    peers = new NeighbourProbe(link);
   }
 
   Reach reach() {

@@ -1,11 +1,19 @@
 package dev.starling.core.step.hosts;
 
+import dev.starling.arpndp.wire.MacAddress;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An order to keep probing one host.
  *
  * @param id unique within a speaker's life, so that no late result is taken for that of a new order
+ * @param knownMac the host's MAC address, which spares the broadcast that would find it; or null
  */
-public record ProbeOrder(long id, ProbeTarget target, Pace pace) {
+public record ProbeOrder(long id, ProbeTarget target, Pace pace, @Nullable MacAddress knownMac) {
+  public ProbeOrder(long id, ProbeTarget target, Pace pace) {
+    this(id, target, pace, /* knownMac= */ null);
+  }
+
   /**
    * How often a host is probed.
    *

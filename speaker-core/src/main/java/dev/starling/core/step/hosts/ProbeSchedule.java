@@ -127,6 +127,7 @@ public final class ProbeSchedule {
 
     Series(ProbeOrder order, long nowNanos) {
       this.order = order;
+      mac = order.knownMac();
       dueNanos = nowNanos;
     }
 

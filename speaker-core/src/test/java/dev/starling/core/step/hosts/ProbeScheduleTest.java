@@ -51,6 +51,17 @@ class ProbeScheduleTest {
   }
 
   @Test
+  void aKnownMacAddressSparesTheBroadcast() {
+    var target = new ProbeTarget.OnLink("eth0", HOST, null, ProbeTarget.Proof.SAME_CARD);
+    MacAddress mac = MacAddress.parse("02:00:00:00:00:09").orElseThrow();
+    var known = new ProbeSchedule();
+
+    known.order(List.of(new ProbeOrder(1, target, new ProbeOrder.Pace(10, 10), mac)), 0);
+
+    assertThat(known.due(0)).containsExactly(new ProbeSchedule.Probe(1, target, mac));
+  }
+
+  @Test
   void aUnicastFollowsTheFirstReplyAtOnceAndTheNextOnesAfterARest() {
     order(Set.of(CARD));
     run(50, _ -> CARD);

@@ -1,6 +1,7 @@
 package dev.starling.kube.deadnode.marks.rules;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.hosts.Baseline;
 import dev.starling.kube.deadnode.hosts.HostProbeResult;
 import dev.starling.kube.deadnode.hosts.Timer;
 import java.util.List;
@@ -11,10 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Judges from this speaker's probes whether another node's host is silent, which is the evidence
  * for marking its Pods as not ready.
  *
- * <p><b>A firewall.</b> n3's speaker freezes, and n3's firewall drops the probes. That looks like a
- * power cut, but its Pods serve. So n3 is also probed while its speaker is a member, and the way
- * that gets an answer, such as ARP or TCP, is the <i>baseline</i>. Only silence on that way counts
- * later. A host without a baseline is never found silent ({@code
+ * <p><b>A firewall.</b> A host without a {@link Baseline} is never found silent ({@code
  * MarkerTest#aHostBehindAFirewallIsReportedAndNeverMarked}).
  *
  * <p><b>A short pause.</b> n3's switch port stalls for a second, which is enough for a failover of
@@ -45,9 +43,6 @@ final class PeerHost {
   private static final long BASELINE_MILLIS = 600_000;
   private static final long BASELINE_RETRY_MILLIS = 5_000;
 
-  /** The misses that show a host to ignore probes. A single miss may mean that it has just died. */
-  private static final int MISSES_MAX = 2;
-
   private final String node;
   private final Timer closed = new Timer();
   private final Timer patience = new Timer();
@@ -65,9 +60,8 @@ final class PeerHost {
   private final Timer wanted = new Timer();
   private final Timer baselineFresh = new Timer();
   private List<ServiceIp> addresses = List.of();
-  private HostProbeResult.@Nullable Way baseline;
+  private final Baseline baseline = new Baseline();
   private Action.@Nullable ProbeHost pending;
-  private int misses;
   private boolean member;
   private boolean suspected;
   private boolean crashed;
@@ -85,7 +79,7 @@ final class PeerHost {
   void addresses(List<ServiceIp> next) {
     if (!next.isEmpty() && !next.equals(addresses)) {
       addresses = next;
-      baseline = null;
+      baseline.forgetWay();
       pending = null;
       silent.stop();
       baselineFresh.stop();
@@ -98,7 +92,7 @@ final class PeerHost {
     crashed = false;
     answered = false;
     pending = null;
-    misses = 0;
+    baseline.forgetMisses();
     Stream.of(closed, quiet, watch, silent, inconclusive, wanted, baselineFresh)
         .forEach(Timer::stop);
   }
@@ -159,14 +153,14 @@ final class PeerHost {
 
   /** Whether the host answers no probe although its speaker is a member. */
   boolean ignoresProbes() {
-    return member && misses >= MISSES_MAX;
+    return member && baseline.ignoresProbes();
   }
 
   Testimony testimony(long nowNanos) {
     if (answered && recent.isRunning(nowNanos)) {
       return Testimony.ALIVE;
     }
-    if (baseline == null || inconclusive.isRunning(nowNanos)) {
+    if (baseline.way() == null || inconclusive.isRunning(nowNanos)) {
       return Testimony.UNKNOWN;
     }
     return isSilent(nowNanos) ? Testimony.SILENT : Testimony.PENDING;
@@ -221,7 +215,7 @@ final class PeerHost {
       quiet.stop();
       recent.start(nowNanos, EVIDENCE_MILLIS);
       watch.start(nowNanos, WATCH_MILLIS);
-    } else if (baseline == null || !result.tried().contains(baseline)) {
+    } else if (!baseline.showsSilence(result)) {
       answered = false;
       inconclusive.start(nowNanos, EVIDENCE_MILLIS);
     } else {
@@ -232,11 +226,8 @@ final class PeerHost {
   }
 
   private void learnBaseline(HostProbeResult result, long nowNanos) {
-    misses = result.answered() == null ? Math.min(misses + 1, MISSES_MAX) : 0;
-    if (misses != 1) {
-      baseline = result.answered();
-    }
+    baseline.learn(result);
     long[] delays = {BASELINE_MILLIS, BASELINE_RETRY_MILLIS, BASELINE_MILLIS / 10};
-    baselineFresh.start(nowNanos, delays[misses]);
+    baselineFresh.start(nowNanos, delays[baseline.misses()]);
   }
 }

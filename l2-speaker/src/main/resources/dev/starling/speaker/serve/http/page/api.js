@@ -69,6 +69,9 @@ export const STALE_MILLIS = 2000;
 /** The speaker answered with an error. The message is its explanation. */
 export class Refusal extends Error {}
 
+/** The speaker has not started, because it has no key. */
+export class Waiting extends Refusal {}
+
 /**
  * Asks a route. The URL is relative, so the page also works below a proxy's path prefix.
  * @param {string} route
@@ -85,7 +88,7 @@ export async function get(route, parameters, signal) {
   let text = `HTTP status ${response.status}`;
   if (type.startsWith("text/plain")) text = (await response.text()).trim();
   if (type.startsWith("application/json")) text = (await response.json()).error ?? text;
-  throw new Refusal(text.slice(0, 1000));
+  throw new (response.headers.has("Starling-Waiting") ? Waiting : Refusal)(text.slice(0, 1000));
 }
 
 /**

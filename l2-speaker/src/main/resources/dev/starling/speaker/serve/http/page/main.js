@@ -1,6 +1,6 @@
 // Polls the cluster's overview, renders it, marks it when it is stale, and handles the buttons.
 
-import { explain, get, Refusal, STALE_MILLIS } from "./api.js";
+import { explain, get, STALE_MILLIS, Waiting } from "./api.js";
 import { byId, h, patch } from "./dom.js";
 import { failoversView } from "./failovers.js";
 import { age, capital, clock } from "./format.js";
@@ -10,8 +10,6 @@ import { poll } from "./poll.js";
 import { poolsView } from "./pools.js";
 import { verdictView, waitingView } from "./verdict.js";
 import { status } from "./widgets.js";
-
-const WAITING = "waiting for a key: ";
 
 /** The details and long lists that the user has opened. @type {Set<string>} */
 const open = new Set();
@@ -77,8 +75,8 @@ poll(
     accept(answer, "");
   },
   (error) => {
-    if (error instanceof Refusal && error.message.startsWith(WAITING)) {
-      accept(undefined, error.message.slice(WAITING.length));
+    if (error instanceof Waiting) {
+      accept(undefined, error.message.replace(/^[^:]*: /, ""));
     } else {
       fault = explain(error);
     }
