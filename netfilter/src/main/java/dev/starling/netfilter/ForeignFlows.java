@@ -32,8 +32,11 @@ final class ForeignFlows {
   /** After the operator's notrack rules, and before conntrack, which a RST would mislead. */
   private static final int PRIORITY = -201;
 
-  /** Further flows are reset. */
-  private static final int FLOWS_MAX = 250_000;
+  /**
+   * Further flows are reset. The kernel sizes a new hash table by the lowest 16 bits of this
+   * number. With those at 0 it starts small, and a claim does not wait for 4 MB to be cleared.
+   */
+  private static final int FLOWS_MAX = 4 << 16;
 
   /** A flow that has been idle for longer costs its client another retransmission. */
   private static final Duration IDLE = Duration.ofMinutes(10);

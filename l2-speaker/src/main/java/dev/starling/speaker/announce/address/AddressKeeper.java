@@ -333,10 +333,13 @@ final class AddressKeeper {
     return !added.isEmpty();
   }
 
+  @SuppressWarnings("ThreadPriorityCheck")
   private void reportApplied(SetAddresses desired) {
     if (appliedNumber != desired.number()) {
       appliedNumber = desired.number();
       events.accept(new Event.AddressesSet(appliedNumber));
+      // The woken loop may be queued on this core, and its claim is more urgent than what follows.
+      Thread.yield();
     }
   }
 

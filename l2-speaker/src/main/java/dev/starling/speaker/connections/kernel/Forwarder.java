@@ -14,7 +14,6 @@ import dev.starling.netfilter.ResetGuard;
 import dev.starling.speaker.routine.Routine;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -226,7 +224,8 @@ final class Forwarder implements Upkeep.Keeper {
       adoptingNanos = first ? System.nanoTime() + Upkeep.VERIFY_NANOS : Instants.NEVER;
       table.forwardProbes(setup.probeToken);
       interrupted = true;
-      table.write(due, first ? List.of() : detours(setup.cards), lifetime(), this::confirm);
+      List<Detour> detours = first ? List.of() : Detours.of(rules(), setup.cards);
+      table.write(due, detours, lifetime(), this::confirm);
       interrupted = false;
       if (probeToken != setup.probeToken && due.containsAll(setup.families)) {
         probeToken = setup.probeToken;
@@ -270,11 +269,14 @@ final class Forwarder implements Upkeep.Keeper {
     }
   }
 
+  @SuppressWarnings("ThreadPriorityCheck")
   private void confirm() {
     Wish last = wish;
     if (unconfirmed && last != null) {
       unconfirmed = false;
       reports.accept(new KernelReport.Applied(last.request.number()));
+      // The woken loop may be queued on this core, and its claim is more urgent than what follows.
+      Thread.yield();
     }
   }
 
@@ -284,39 +286,5 @@ final class Forwarder implements Upkeep.Keeper {
         ? Duration.ZERO
         : Duration.ofSeconds(last.request.lifetimeSeconds())
             .minusNanos(System.nanoTime() - last.madeNanos);
-  }
-
-  private List<Detour> detours(Map<String, ClientLink> cards) {
-    List<Detour> detours = new ArrayList<>();
-    for (var rule : rules().entrySet()) {
-      Hop hop = rule.getKey();
-      List<Detour.Gateway> gateways = new ArrayList<>();
-      if (hop.next() != null) {
-        gateways.add(new Detour.Gateway(Hop.TTL_BASE, hop.next()));
-      }
-      if (hop.tail() != null) {
-        gateways.add(new Detour.Gateway(Hop.TTL_BASE - 1, hop.tail()));
-      }
-      if (hop.onward() != null) {
-        gateways.add(new Detour.Gateway(1, Hop.TTL_BASE - 1, hop.onward()));
-      }
-      ClientLink card = cards.get(hop.link());
-      if (card == null) {
-        continue;
-      }
-      // A rule without gateways may have IPs of both families.
-      var byFamily =
-          rule.getValue().stream().collect(Collectors.groupingBy(Family::of, Collectors.toSet()));
-      for (Set<ServiceIp> ips : byFamily.values()) {
-        int ttl = Hop.TTL_BASE + hop.size();
-        // This host's own clients take an IP's first detour, and reach the IP on its subnet.
-        boolean onLink =
-            card.addresses().stream().anyMatch(it -> ips.stream().anyMatch(it.subnet()::contains));
-        detours.add(
-            onLink ? 0 : detours.size(),
-            new Detour(hop.link(), ips, hop.ttlMax(), ttl, gateways, hop.drops()));
-      }
-    }
-    return detours;
   }
 }
