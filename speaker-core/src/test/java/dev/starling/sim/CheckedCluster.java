@@ -49,6 +49,9 @@ final class CheckedCluster {
   /** Whether a pinned owner must not release its IP even for a moment. */
   boolean uninterrupted;
 
+  /** The node and the service of each request to repeat checks. */
+  final List<String> reruns = new ArrayList<>();
+
   private final Map<SimNode, SimChecks> checks = new HashMap<>();
   private final List<String> prefer;
   private final boolean together;
@@ -191,6 +194,7 @@ final class CheckedCluster {
   private void afterStep(SimNode node, List<Effect> effects) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.RunChecks request) {
+        reruns.add(node.name + " " + request.service());
         Objects.requireNonNull(checks.get(node)).rerun(request);
       } else if (effect instanceof Effect.Restart(var state)) {
         cluster.stored.put(node.index, state);

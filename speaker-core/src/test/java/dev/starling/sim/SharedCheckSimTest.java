@@ -36,6 +36,24 @@ class SharedCheckSimTest {
   }
 
   @Test
+  void servicesWithTheSameChecksShareTheirChallenges() {
+    CheckedCluster.simulate(
+        200,
+        hosts -> {
+          startAndPin(hosts);
+          int owner = hosts.owner();
+          hosts.pinned = Map.of();
+          hosts.reruns.clear();
+          hosts.failApplication(owner, Server.REFUSING);
+          hosts.cluster.runMillis(2_000);
+          assertThat(hosts.owners()).doesNotContainValue(SimNode.nameOf(owner));
+          assertThat(hosts.reruns)
+              .filteredOn(it -> !it.startsWith(SimNode.nameOf(owner)))
+              .hasSizeBetween(1, hosts.size - 1);
+        });
+  }
+
+  @Test
   void aStallOrARestartAroundTheChangeMovesNothing() {
     CheckedCluster.simulate(
         80,

@@ -80,6 +80,8 @@ final class SimChecks {
     post();
   }
 
+  private long batches;
+
   private void post() {
     HealthRange range = HealthRange.HEALTHY;
     int failing = 0;
@@ -95,10 +97,11 @@ final class SimChecks {
       var health = new Event.HealthChanged("", sum.health(), sum.weight(), failing, lag);
       if (!health.equals(posted)) {
         posted = health;
+        batches++;
         cluster.say(node.name + " has the penalty " + sum.points());
         for (String service : services) {
-          cluster.step(
-              node, new Event.HealthChanged(service, sum.health(), sum.weight(), failing, lag));
+          var result = new Event.HealthChanged(service, sum.health(), sum.weight(), failing, lag);
+          cluster.step(node, result.inBatch(batches));
         }
       }
     }

@@ -27,6 +27,11 @@ final class DeferredReports {
   /** How long a peer's announcements of its own IPs gather. */
   private static final long ANNOUNCEMENTS_NANOS = 20_000_000;
 
+  private static final long HEALTH_NANOS = 10_000_000;
+
+  /** Recording a result costs almost nothing. */
+  private static final int HEALTH_MAX = 4_096;
+
   /** Bounds the time of a step. */
   private static final int REPORTS_MAX = 256;
 
@@ -58,11 +63,20 @@ final class DeferredReports {
 
   /** The same for an announcement that agrees with the election. Thousands follow a failover. */
   boolean addAnnouncement(Event.ForeignClaim claim, long arrivedNanos, long nowNanos) {
-    if (reports.size() >= REPORTS_MAX || Instants.hasCome(deadlineNanos, nowNanos)) {
+    return gather(new Report(claim, arrivedNanos), ANNOUNCEMENTS_NANOS, REPORTS_MAX, nowNanos);
+  }
+
+  /** The same for the health of one of many services. A check that they share changes them all. */
+  boolean addHealth(Event.HealthChanged result, long arrivedNanos, long nowNanos) {
+    return gather(new Report(result, arrivedNanos), HEALTH_NANOS, HEALTH_MAX, nowNanos);
+  }
+
+  private boolean gather(Report report, long waitNanos, int most, long nowNanos) {
+    if (reports.size() >= most || Instants.hasCome(deadlineNanos, nowNanos)) {
       return false;
     }
-    deadlineNanos = Instants.earlier(deadlineNanos, nowNanos + ANNOUNCEMENTS_NANOS);
-    return reports.add(new Report(claim, arrivedNanos));
+    deadlineNanos = Instants.earlier(deadlineNanos, nowNanos + waitNanos);
+    return reports.add(report);
   }
 
   private static boolean isReport(Event event) {

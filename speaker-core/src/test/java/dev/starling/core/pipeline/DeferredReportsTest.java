@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
 import dev.starling.core.PeerMessage;
+import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -46,6 +47,16 @@ class DeferredReportsTest {
     assertThat(reports.addAnnouncement(claim, 19 * MS, 19 * MS)).isTrue();
     assertThat(reports.addAnnouncement(claim, 20 * MS, 20 * MS)).isFalse();
     assertThat(reports.take()).hasSize(2);
+  }
+
+  @Test
+  void theResultsOfAThousandServicesShareAStep() {
+    for (int service = 0; service < 1_000; service++) {
+      var result = new Event.HealthChanged("s" + service, ServiceHealth.DEMOTED, 1, 1, MS);
+      assertThat(reports.addHealth(result, 0, 0)).isTrue();
+    }
+    assertThat(reports.deadlineNanos()).isEqualTo(10 * MS);
+    assertThat(reports.take()).hasSize(1_000);
   }
 
   @Test

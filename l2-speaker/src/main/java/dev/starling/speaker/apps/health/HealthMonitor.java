@@ -83,6 +83,7 @@ public final class HealthMonitor {
 
   private @Nullable Consumer<Event> core;
   private volatile Function<String, ExpectedRole> tenures = _ -> ExpectedRole.NONE;
+  private long lastBatch;
   private boolean stopped;
 
   HealthMonitor(Function<Check.Test, CheckProber> probers) {
@@ -267,14 +268,14 @@ public final class HealthMonitor {
 
   private synchronized void evaluate() {
     if (!stopped) {
-      services.keySet().forEach(this::evaluate);
+      evaluate(services.keySet());
       workers.keySet().forEach(this::log);
     }
   }
 
   private synchronized void changed(Check.Test test) {
     if (!stopped && workers.containsKey(test)) {
-      usersOf(test).forEach(this::evaluate);
+      evaluate(usersOf(test));
       log(test);
     }
   }
@@ -291,9 +292,13 @@ public final class HealthMonitor {
     return checksOf(service).stream().filter(check -> !check.standby()).toList();
   }
 
-  private void evaluate(String service) {
-    evaluateHealth(service, healthChecksOf(service));
-    evaluateStandby(service);
+  private void evaluate(Set<String> names) {
+    Map<List<Check>, Long> batches = new HashMap<>();
+    for (String service : names) {
+      List<Check> checks = healthChecksOf(service);
+      evaluateHealth(service, checks, batches.computeIfAbsent(checks, _ -> ++lastBatch));
+      evaluateStandby(service);
+    }
   }
 
   /** One failure decides. A pass needs a result of every check. */
@@ -314,7 +319,7 @@ public final class HealthMonitor {
     }
   }
 
-  private void evaluateHealth(String service, List<Check> checks) {
+  private void evaluateHealth(String service, List<Check> checks, long batch) {
     HealthRange range = HealthRange.HEALTHY;
     ExclusionCause cause = ExclusionCause.NONE;
     int failing = 0;
@@ -335,7 +340,7 @@ public final class HealthMonitor {
     var result =
         new Event.HealthChanged(service, now.health(), now.weight(), failing, lag, roleUnknown);
     if (core != null && !checks.isEmpty() && !result.equals(posted.put(service, result))) {
-      core.accept(result);
+      core.accept(result.inBatch(batch));
     }
   }
 

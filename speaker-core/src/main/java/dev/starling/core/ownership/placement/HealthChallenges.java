@@ -15,6 +15,7 @@ import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,6 +49,10 @@ public final class HealthChallenges {
   private List<Challenge> sent = List.of();
   private long membersRevision = -1;
   private long nextId;
+
+  /** The ids of the batches count down from here. */
+  private long firstId;
+
   private long deadlineNanos = Instants.NEVER;
   private boolean starting = true;
   private boolean wasCandidate;
@@ -77,7 +82,8 @@ public final class HealthChallenges {
       case Event.HealthChanged result -> {
         HealthChange change = changes.get(result.service());
         if (change != null) {
-          change.record(result, nextId++, starting);
+          change.record(
+              result, result.batch() == 0 ? nextId++ : firstId - result.batch(), starting);
           stale = true;
         }
       }
@@ -96,6 +102,7 @@ public final class HealthChallenges {
     if (nextId == 0) {
       // The ids must differ from those of the peers, and of this node's previous speaker.
       nextId = MemberId.hash(changed.linkPolicy().node()) + nowNanos;
+      firstId = nextId;
     }
     SortedMap<String, HealthChange> kept = new TreeMap<>();
     for (ServicePlan service : changed.plan().services()) {
@@ -169,23 +176,25 @@ public final class HealthChallenges {
   }
 
   private void advanceOwn(List<HealthChange.Peer> peers, long nowNanos, StepEffects out) {
-    List<Challenge> next = new ArrayList<>();
+    // The services of a batch share one id, and so one challenge and one retry.
+    Map<Long, Challenge> next = new LinkedHashMap<>();
+    Set<Long> retries = new HashSet<>();
     deadlineNanos = Instants.NEVER;
     delaysCandidacy = false;
     for (HealthChange change : changes.values()) {
       Effect.RunChecks retry = change.advance(peers, owners, starting, nowNanos);
-      if (retry != null) {
+      if (retry != null && retries.add(retry.id())) {
         guard.send(retry, nowNanos, out);
       }
       Challenge challenge = change.sent();
       // The other challenges follow as these end.
       if (challenge != null && next.size() < ChallengeField.CHALLENGES_MAX) {
-        next.add(challenge);
+        next.putIfAbsent(challenge.id(), challenge);
       }
       deadlineNanos = Instants.earlier(deadlineNanos, change.deadlineNanos());
       delaysCandidacy |= change.delaysCandidacy();
     }
-    sent = next;
+    sent = List.copyOf(next.values());
   }
 
   private List<HealthChange.Peer> peers(MemberTable members, PeerField<Standing> standings) {

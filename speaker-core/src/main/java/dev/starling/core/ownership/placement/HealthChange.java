@@ -6,6 +6,7 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.ownership.placement.ChallengeField.Answer;
 import dev.starling.core.ownership.placement.ChallengeField.Challenge;
 import dev.starling.core.step.time.Instants;
+import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,6 +46,9 @@ final class HealthChange {
 
   private static final int EXCLUDED = ServiceHealth.FULL_WEIGHT + 1;
   private static final int ALL_CHECKS = -1;
+
+  /** An odd factor that puts consecutive ids far apart. */
+  private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
   /** Another member. A draining one is no candidate, and neither is one that is still settling. */
   record Peer(
@@ -98,16 +102,17 @@ final class HealthChange {
       confirm();
     } else if (starting) {
       confirmedLevel = level;
-      ask(new Challenge(id, name.hashCode(), failing, ALL_CHECKS));
+      ask(id, failing, ALL_CHECKS);
     } else if (level != before) {
       if ((before > confirmedLevel) != isFailure()) {
         deadlineNanos = Instants.NEVER;
       }
       int added = failing & ~confirmedFailing;
-      ask(
-          isFailure()
-              ? new Challenge(id, name.hashCode(), added == 0 ? failing : added, 0)
-              : new Challenge(id, name.hashCode(), 0, ALL_CHECKS));
+      if (isFailure()) {
+        ask(id, added == 0 ? failing : added, 0);
+      } else {
+        ask(id, 0, ALL_CHECKS);
+      }
     }
   }
 
@@ -138,12 +143,22 @@ final class HealthChange {
     // The peers have served the IPs that they hold, while this node had no owner for them.
     peers.forEach(peer -> own.removeAll(peer.standing.held()));
     starting = false;
-    ask(new Challenge(id, name.hashCode(), ALL_CHECKS, ALL_CHECKS));
+    ask(id, ALL_CHECKS, ALL_CHECKS);
     return true;
   }
 
-  private void ask(Challenge next) {
-    challenge = next;
+  /**
+   * Two services with the same {@code id} share a challenge only if they ask the same of the same
+   * nodes. The challenge names one of them, and a node runs no check of a service that excludes it.
+   */
+  private void ask(long id, int passing, int failingChecks) {
+    long asked = (long) passing << Integer.SIZE | Integer.toUnsignedLong(failingChecks);
+    int nodes =
+        service.eligibility() instanceof Eligibility.Listed(var listed)
+            ? listed.keySet().hashCode()
+            : 0;
+    long shared = (id * SPREAD + nodes) * SPREAD + asked;
+    challenge = new Challenge(shared, name.hashCode(), passing, failingChecks);
     retrying = false;
   }
 

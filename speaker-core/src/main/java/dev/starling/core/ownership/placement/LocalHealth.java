@@ -67,7 +67,7 @@ public final class LocalHealth {
         waitEndNanos = plan == null ? nowNanos + FIRST_RESULTS_NANOS : waitEndNanos;
         plan(changed);
       }
-      case Event.HealthChanged(String service, ServiceHealth health, int weight, _, _, _) -> {
+      case Event.HealthChanged(String service, ServiceHealth health, int weight, _, _, _, _) -> {
         State last = states.get(service);
         if (last != null) {
           long recovered = last.health == health ? last.recoveredNanos : nowNanos;
