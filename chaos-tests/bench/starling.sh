@@ -32,7 +32,7 @@ keep_ips_in_restarts() {
 # Prints further lines of the settings file.
 settings() { :; }
 
-short_timers() { echo 'detection: {interval: 5ms, timeout: 17ms}'; }
+short_timers() { echo 'detection: {interval: 2ms, timeout: 4ms}'; }
 
 keep_connections() {
   [[ -z ${BENCH_CONNECTIONS:-} ]] || echo 'connections: {drain: 5m, reset: true}'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The last release, run like starling-fast.
+# The last release, with the short timers that it recommends.
 set -euo pipefail
 # shellcheck source=chaos-tests/bench/starling.sh
 . "$(dirname "$0")/../starling.sh"
@@ -8,6 +8,6 @@ keep_ips_in_restarts
 . "$(dirname "$0")/../baseline.sh"
 
 traits() { echo holds optional sensitive; }
-settings() { short_timers; }
+settings() { echo 'detection: {interval: 5ms, timeout: 17ms}'; }
 
 act "$@"

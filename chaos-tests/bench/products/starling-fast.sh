@@ -5,7 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/../starling.sh"
 keep_ips_in_restarts
 
-title() { echo 'Starling, 17 ms'; }
+title() { echo 'Starling, 4 ms'; }
 traits() { echo holds sensitive; }
 settings() { short_timers; }
 

@@ -89,7 +89,7 @@ settings:
   detection.interval: {kind: DURATION, wanted: 2ms to 5s with a unit, min: 2, max: 5000}
   detection.observers: {kind: INTEGER, wanted: 1 to 16, min: 1, max: 16}
   detection.stallGrace: {kind: DURATION, wanted: 0ms to 8s with a unit, min: 0, max: 8000, words: ['0','false','no','off']}
-  detection.timeout: {kind: DURATION, wanted: 8ms to 1m with a unit, min: 8, max: 60000}
+  detection.timeout: {kind: DURATION, wanted: 4ms to 1m with a unit, min: 4, max: 60000}
   drain: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   failback: {kind: DURATION, wanted: 0ms to 720h with a unit, min: 0, max: 2592000000, words: ['0','never']}
   failbackDamping: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}

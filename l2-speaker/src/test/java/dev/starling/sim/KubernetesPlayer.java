@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -35,7 +36,7 @@ final class KubernetesPlayer {
   private final Recording recording;
 
   /** Starts the speakers, and lets them come to rest. */
-  KubernetesPlayer(int size, long timing) {
+  KubernetesPlayer(int size, long timing, Consumer<Cluster> setUp) {
     cluster = new Cluster(size, timing, () -> {});
     ip = cluster.ips.getFirst();
     cluster.fromFiles = false;
@@ -44,6 +45,7 @@ final class KubernetesPlayer {
     cluster.stallNanos = MixedSettings.STALL_MILLIS * MS;
     cluster.configuration.file = this::plan;
     cluster.afterStep = this::storeRestartFile;
+    setUp.accept(cluster);
     cluster.nodes.forEach(node -> start(node.index));
     cluster.runMillis(REST_MILLIS);
     recording = new Recording(cluster, ip);

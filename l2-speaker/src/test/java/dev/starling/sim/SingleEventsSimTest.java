@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.time.ShortTimers;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.script.FaultKind;
@@ -73,7 +74,42 @@ class SingleEventsSimTest {
     check(kind, List.of(5), STORE.resolve("five-nodes"));
   }
 
+  /** Only a host that is really out of reach may fare differently, and a primary never does. */
+  @Tag("long")
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("kinds")
+  void shortTimersChangeNothingElse(FaultKind kind) {
+    Map<String, Transcript> usual = play(kind, List.of(2, 3), SingleEventsSimTest::quicken);
+    Map<String, Transcript> differing =
+        play(
+            kind,
+            List.of(2, 3),
+            cluster -> {
+              quicken(cluster);
+              cluster.shortTimers = new ShortTimers(2_000_000, 4_000_000);
+            });
+    differing.entrySet().removeIf(it -> it.getValue().resembles(usual.get(it.getKey())));
+
+    if (Set.of(Kind.POWER, Kind.CABLE, Kind.PORT).contains(kind)) {
+      assertThat(differing.keySet()).allMatch(it -> it.contains(" n1 ") && !it.endsWith("primary"));
+      new TranscriptFile(STORE.resolve("short-timers/" + kind.word() + ".txt")).check(differing);
+    } else {
+      assertThat(differing).isEmpty();
+    }
+  }
+
+  /** Gives the cluster the network that short timers need. */
+  private static void quicken(Cluster cluster) {
+    cluster.delayMaxNanos = 400_000;
+    cluster.timeline.eventsMax = 20_000_000;
+  }
+
   private static void check(FaultKind kind, List<Integer> sizes, Path store) {
+    new TranscriptFile(store.resolve(kind.word() + ".txt")).check(play(kind, sizes, _ -> {}));
+  }
+
+  private static Map<String, Transcript> play(
+      FaultKind kind, List<Integer> sizes, Consumer<Cluster> setUp) {
     Map<String, Transcript> runs = new LinkedHashMap<>();
     for (int index : kind.strikesOneHost() ? List.of(0, 1) : List.of(0)) {
       String target = kind.strikesOneHost() ? " " + SimNode.nameOf(index) : "";
@@ -81,11 +117,12 @@ class SingleEventsSimTest {
         String line = "%s%s for %ss".formatted(kind.word(), target, millis / 1_000.0);
         Consumer<KubernetesPlayer> steps = player -> player.play(kind, index, millis);
         for (int size : sizes) {
-          playEverywhere(line, size, line, KubernetesPlayer.knows(kind) ? steps : null, runs);
+          playEverywhere(
+              line, size, line, KubernetesPlayer.knows(kind) ? steps : null, setUp, runs);
         }
       }
     }
-    new TranscriptFile(store.resolve(kind.word() + ".txt")).check(runs);
+    return runs;
   }
 
   @Test
@@ -99,6 +136,7 @@ class SingleEventsSimTest {
           size,
           String.join("\n", lines),
           player -> IntStream.range(0, size).forEach(it -> player.play(Kind.RESTART, it, 2_000)),
+          _ -> {},
           runs);
     }
     new TranscriptFile(STORE.resolve("rolling-restart.txt")).check(runs);
@@ -115,7 +153,7 @@ class SingleEventsSimTest {
           order.forEach(
               node -> lines.add("%s %s for %ss".formatted(kind.word(), node, 2 + lines.size())));
           String event = "%s of all, %s returns first".formatted(kind.word(), order.getFirst());
-          playEverywhere(event, size, String.join("\n", lines), null, runs);
+          playEverywhere(event, size, String.join("\n", lines), null, _ -> {}, runs);
         }
       }
     }
@@ -127,7 +165,7 @@ class SingleEventsSimTest {
     Map<String, Transcript> runs = new LinkedHashMap<>();
     for (int size : SIZES) {
       for (List<Integer> nodes : List.of(List.of(0), IntStream.range(0, size).boxed().toList())) {
-        var player = new KubernetesPlayer(size, kubernetesTiming(size));
+        var player = new KubernetesPlayer(size, kubernetesTiming(size), _ -> {});
         player.loseApiServer(nodes, 30_000);
         String who = nodes.size() == 1 ? "n1 loses" : "all lose";
         runs.put("%s it for 30s: %s nodes".formatted(who, size), player.transcript());
@@ -141,24 +179,27 @@ class SingleEventsSimTest {
       int size,
       String lines,
       @Nullable Consumer<KubernetesPlayer> onKubernetes,
+      Consumer<Cluster> setUp,
       Map<String, Transcript> runs) {
     String name = "%s: %s nodes, ".formatted(event, size);
-    runs.put(name + "plain IP", onHosts(size, "", lines));
-    runs.put(name + "primary", onHosts(size, " promotes", lines));
+    runs.put(name + "plain IP", onHosts(size, "", lines, setUp));
+    runs.put(name + "primary", onHosts(size, " promotes", lines, setUp));
     if (onKubernetes != null) {
-      var player = new KubernetesPlayer(size, kubernetesTiming(size));
+      var player = new KubernetesPlayer(size, kubernetesTiming(size), setUp);
       onKubernetes.accept(player);
       runs.put(name + "Kubernetes", player.transcript());
     }
   }
 
-  private static Transcript onHosts(int size, String feature, String lines) {
+  private static Transcript onHosts(
+      int size, String feature, String lines, Consumer<Cluster> setUp) {
     MixedPlayer player =
         player(
             size,
             feature,
             lines,
             HOST_TIMINGS.computeIfAbsent(size, SingleEventsSimTest::hostTiming));
+    setUp.accept(player.cluster);
     try {
       player.run();
     } catch (MixedPlayer.Failure e) {

@@ -136,6 +136,7 @@ class ParsersTest {
           Map.entry("dev.starling.core.ownership.placement.IpListCodec", "StandingFuzzTest"),
           Map.entry(
               "dev.starling.core.ownership.placement.ChallengeField", "ChallengeFieldFuzzTest"),
+          Map.entry("dev.starling.core.absence.early.WrongClaims", "WrongClaimsFuzzTest"),
           Map.entry("dev.starling.core.absence.delay.HeldIps", "HeldIpsFuzzTest"),
           Map.entry("dev.starling.core.absence.primary.PrimaryField", "PrimaryFieldFuzzTest"),
           Map.entry("dev.starling.core.ownership.placement.Allotment", "StandingFuzzTest"),

@@ -69,6 +69,7 @@ public final class Samples {
           new Note.UnknownMember("n9"),
           new Note.Claimed("10.0.0.80", "web", Cause.DEATH, "n2"),
           new Note.Released("10.0.0.81", "mail", "RETURN", "n3"),
+          new Note.GivenBack("n2", "10.0.0.80", 1, 20, 10_000),
           new Note.Failover(FLIGHT),
           new Note.FailedInPlace(List.of("web"), 2),
           new Note.LeaseChanged(false, 60_000),

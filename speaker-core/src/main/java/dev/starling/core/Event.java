@@ -18,6 +18,7 @@ import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.hosts.ProbeTally;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
+import dev.starling.core.step.time.ShortTimers;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -143,6 +144,8 @@ public sealed interface Event {
    * @param lagNanos how long the slowest check may take to follow a change; 0 if no check answers
    *     an {@link Effect.RunChecks}
    * @param roleUnknown whether nothing excludes the node but a role check that has no answer
+   * @param batch equal for the services that have the same checks and have changed together, so
+   *     that one challenge stands for all; 0 for a result that stands alone
    */
   record HealthChanged(
       String service,
@@ -150,8 +153,23 @@ public sealed interface Event {
       int weight,
       int failing,
       long lagNanos,
-      boolean roleUnknown)
+      boolean roleUnknown,
+      long batch)
       implements Event {
+    /** A result that stands alone. */
+    public HealthChanged(
+        String service,
+        ServiceHealth health,
+        int weight,
+        int failing,
+        long lagNanos,
+        boolean roleUnknown) {
+      this(service, health, weight, failing, lagNanos, roleUnknown, /* batch= */ 0);
+    }
+
+    public HealthChanged inBatch(long number) {
+      return new HealthChanged(service, health, weight, failing, lagNanos, roleUnknown, number);
+    }
 
     /** A result that leaves no doubt about a role. */
     public HealthChanged(
@@ -333,6 +351,9 @@ public sealed interface Event {
 
   /** The setting {@code detection.stallGrace}; 0 is off. */
   record StallConfigured(long graceNanos) implements Event {}
+
+  /** The settings ask for early claims. Only a restart changes the timers. */
+  record ShortTimersConfigured(ShortTimers timers) implements Event {}
 
   /** The setting {@code failbackDamping}. It is off until this event. */
   record DampingConfigured(boolean enabled) implements Event {}

@@ -94,6 +94,13 @@ public sealed interface Note {
   record StallEnded(String node, String outcome, long millis) implements Note {}
 
   /**
+   * This node has claimed {@code ips} IPs of a living owner early, of which {@code ip} is one, and
+   * has given them back after {@code millis}. It makes no such claim for {@code pauseMillis}.
+   */
+  record GivenBack(String node, String ip, int ips, long millis, long pauseMillis)
+      implements Note {}
+
+  /**
    * This node has lost {@code ips} IPs, of which {@code ip} is one, and keeps their connections.
    */
   record ConnectionDrainBegan(String ip, int ips) implements Note {}

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message between speakers, on top of the membership.
@@ -84,6 +85,21 @@ public sealed interface PeerMessage {
   /** Acknowledges the receiver's description {@code sequence}: the sender now elects by it. */
   record Applied(long sequence) implements PeerMessage {}
 
+  /** A message that changes no description. Only members with {@code EARLY_CLAIMS} get one. */
+  sealed interface OfEarlyClaim extends PeerMessage {
+    /** Returns the number of the question, which grows with each of its sender's questions. */
+    long number();
+
+    /** Returns the member whose host is in doubt. */
+    MemberId owner();
+  }
+
+  /** Asks whether the receiver finds the host of {@code owner} silent too. */
+  record SilenceQuestion(long number, MemberId owner) implements OfEarlyClaim {}
+
+  /** The positive answer to a {@link SilenceQuestion}. There is no negative one. */
+  record SilenceConfirmed(long number, MemberId owner) implements OfEarlyClaim {}
+
   /**
    * A message from {@code origin} to {@code destination} through a third member.
    *
@@ -91,6 +107,11 @@ public sealed interface PeerMessage {
    */
   record Relayed(MemberId origin, MemberId destination, PeerMessage message)
       implements PeerMessage {}
+
+  /** Whether the message cannot contain a description. */
+  static boolean isBrief(@Nullable PeerMessage message) {
+    return message instanceof Applied || message instanceof OfEarlyClaim;
+  }
 
   /**
    * Whether a description may have this link name. Terminals show it, so control characters are not

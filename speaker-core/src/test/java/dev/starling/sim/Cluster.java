@@ -6,6 +6,7 @@ import dev.starling.core.LinkState;
 import dev.starling.core.Note;
 import dev.starling.core.PeerMessage;
 import dev.starling.core.RestartState;
+import dev.starling.core.step.time.ShortTimers;
 import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.ServiceIp;
@@ -85,6 +86,9 @@ final class Cluster {
 
   /** The same for {@code detection.stallGrace}. */
   long stallNanos;
+
+  /** Null without early claims. */
+  @Nullable ShortTimers shortTimers;
 
   /** What the last speaker of each node has left for the next. */
   final Map<Integer, RestartState> stored = new HashMap<>();
@@ -183,6 +187,9 @@ final class Cluster {
     connections.recall(node);
     beforePlan.accept(node);
     step(node, new Event.StallConfigured(stallNanos));
+    if (shortTimers != null) {
+      step(node, new Event.ShortTimersConfigured(shortTimers));
+    }
     step(node, configuration.change(node, false));
     links.open(node);
     loops.start(node);

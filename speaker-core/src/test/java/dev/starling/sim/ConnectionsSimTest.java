@@ -456,6 +456,10 @@ class ConnectionsSimTest {
     final Connection first;
 
     Run(PlacedCluster placed, Duration drain) {
+      this(placed, drain, /* alwaysUnique= */ false);
+    }
+
+    Run(PlacedCluster placed, Duration drain, boolean alwaysUnique) {
       this.placed = placed;
       cluster = placed.cluster;
       tcp = cluster.connections;
@@ -463,7 +467,7 @@ class ConnectionsSimTest {
       ips = cluster.ips.subList(0, 3);
       cluster.stallNanos = 3_000_000_000L;
       cluster.graceNanos = placed.random.nextInt(2) * 10_000_000_000L;
-      cluster.configuration.unique = placed.random.nextBoolean();
+      cluster.configuration.unique = placed.random.nextBoolean() || alwaysUnique;
       cluster.configuration.addresses =
           placed.random.nextBoolean() ? Map.of("web", AddressMode.OWNER) : Map.of();
       cluster.configuration.connections =

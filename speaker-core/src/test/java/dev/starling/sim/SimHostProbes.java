@@ -63,7 +63,9 @@ final class SimHostProbes {
     var news = edge.schedule.judge(now);
     for (ProbeSchedule.Probe probe : edge.schedule.due(now)) {
       if (!broken) {
-        send(node, edge, probe);
+        for (int copy = 0; copy < probe.copies(); copy++) {
+          send(node, edge, probe);
+        }
         edge.schedule.sent(probe, now);
       }
     }

@@ -55,7 +55,7 @@ final class CheckWarnings {
     }
     Duration grace = config.detection().stallGrace();
     boolean chosen = grace.isPositive() && !grace.equals(SpeakerSettings.STALL_GRACE);
-    if (chosen && grace.compareTo(config.detection().timeout()) <= 0) {
+    if (chosen && grace.compareTo(config.detection().viewTimeout()) <= 0) {
       warnings.add("detection.stallGrace: it has no effect unless it exceeds detection.timeout");
     }
     return warnings;

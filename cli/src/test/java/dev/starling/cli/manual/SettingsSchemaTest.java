@@ -79,7 +79,7 @@ class SettingsSchemaTest {
         .isEmpty();
     JsonNode timeout = printed.at("/definitions/detection/properties/timeout");
     assertThat(timeout.path("default").asString()).isEqualTo("200ms");
-    assertThat(timeout.path("description").asString()).contains("8ms to 1m", "needs a restart");
+    assertThat(timeout.path("description").asString()).contains("4ms to 1m", "needs a restart");
     assertThat(printed.toString()).doesNotContain(".md");
   }
 

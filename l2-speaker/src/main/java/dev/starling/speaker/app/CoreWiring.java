@@ -16,16 +16,17 @@ final class CoreWiring {
     return new Speaker(
         membership.self(),
         config.node(),
-        new Speaker.Patience(config.settle().toNanos(), config.detection().timeout().toNanos()),
+        new Speaker.Patience(config.settle().toNanos(), config.detection().viewTimeout().toNanos()),
         new Observers(config.detection().observers()),
         membership.self().incarnation(),
         System.nanoTime());
   }
 
-  /** Posts the settings that a reload can change. */
+  /** Posts the other settings, at the start and after each reload. */
   static void configure(SpeakerSettings config, EventQueue queue) {
     queue.post(new Event.RestartConfigured(config.restartGrace().toNanos()));
     queue.post(new Event.StallConfigured(config.detection().stallGrace().toNanos()));
+    config.detection().shortTimers().map(Event.ShortTimersConfigured::new).ifPresent(queue::post);
     queue.post(new Event.DampingConfigured(config.failbackDamping()));
   }
 }

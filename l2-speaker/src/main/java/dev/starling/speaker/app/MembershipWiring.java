@@ -29,7 +29,9 @@ final class MembershipWiring {
                     config.cluster(),
                     new InetSocketAddress(config.bind(), config.port()),
                     DetectorSettings.of(
-                        detection.interval(), detection.timeout(), detection.observers()),
+                        detection.heartbeatInterval(),
+                        detection.viewTimeout(),
+                        detection.observers()),
                     keys,
                     FilePlanSource.peers(config),
                     Config.Policy.standard(),

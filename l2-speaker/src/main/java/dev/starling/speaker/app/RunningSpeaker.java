@@ -193,7 +193,8 @@ final class RunningSpeaker {
     reporter.forwardTo(this::onNote);
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
-    heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
+    heap =
+        new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().viewTimeout());
     timer = new SlowTimer(fatalErrors);
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);
     deadline =
@@ -460,9 +461,7 @@ final class RunningSpeaker {
   }
 
   private void warmUp() {
-    boolean checks = inForce.services().stream().anyMatch(each -> !each.checks().isEmpty());
-    WarmUps.failover(
-        loop, membership::status, kernel.isUsed() || inForce.keepsConnections(), checks, heap);
+    WarmUps.failover(loop, membership::status, inForce, kernel.isUsed(), heap);
   }
 
   private boolean isKeySettled(ConfigReloader reloading) {

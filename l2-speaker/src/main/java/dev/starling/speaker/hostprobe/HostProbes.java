@@ -202,7 +202,11 @@ public final class HostProbes {
     if (on.proof() == ProbeTarget.Proof.ANY_CARD_OR_ECHO) {
       open.ping(on.ip(), probe.id());
     }
-    return open.solicit(on.ip(), probe.to());
+    boolean sent = false;
+    for (int copy = 0; copy < probe.copies(); copy++) {
+      sent |= open.solicit(on.ip(), probe.to());
+    }
+    return sent;
   }
 
   /**

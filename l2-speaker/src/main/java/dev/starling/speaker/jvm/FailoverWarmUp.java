@@ -17,6 +17,7 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.Speaker;
 import dev.starling.core.SpeakerStatus;
+import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.announce.l2.LinkAddresses;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.KernelReport;
@@ -37,6 +38,7 @@ import dev.starling.core.step.hosts.ProbeSchedule;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.time.Delays;
+import dev.starling.core.step.time.ShortTimers;
 import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -48,6 +50,8 @@ import dev.starling.membership.jgroups.ViewRehearsal;
 import dev.starling.speaker.announce.link.LinkOpener;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
+import dev.starling.speaker.connections.kernel.ClientLink;
+import dev.starling.speaker.connections.kernel.Detours;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FrameLease;
@@ -92,8 +96,26 @@ final class FailoverWarmUp {
   private static final ServiceIp PEER = ServiceIp.of("192.0.2.12");
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 
-  /** The last status, and in how many rounds this speaker was the proxy of a crashed one. */
-  record Result(SpeakerStatus status, int proxyRounds) {}
+  private static final ShortTimers SHORT_TIMERS =
+      new ShortTimers(Delays.PROBE_GAP_NANOS, 2 * Delays.PROBE_GAP_NANOS);
+
+  /**
+   * What the settings use, so that the rehearsal takes the same paths.
+   *
+   * @param connections whether failovers keep connections
+   * @param early whether the successor claims before the view
+   */
+  record Features(boolean connections, boolean early) {
+    static final Features NONE = new Features(/* connections= */ false, /* early= */ false);
+  }
+
+  /**
+   * What a rehearsal has done.
+   *
+   * @param proxyRounds in how many rounds this speaker was the proxy of a crashed one
+   * @param detours how many detours it has prepared for the kernel
+   */
+  record Result(SpeakerStatus status, int proxyRounds, int detours) {}
 
   private final List<MemberId> members = NODES.stream().map(node -> MemberId.of(node, 1)).toList();
   private final NoOpMembership membership = new NoOpMembership(members.getFirst());
@@ -101,7 +123,7 @@ final class FailoverWarmUp {
   private final EventQueue queue;
   private final MembershipEvents events;
   private final Loop loop;
-  private final boolean connections;
+  private final Features features;
   private final Runnable giveWay;
   private final EffectExecutor executor;
   private @Nullable Throwable broken;
@@ -109,11 +131,12 @@ final class FailoverWarmUp {
   private long descriptions;
   private long now;
   private int proxyRounds;
+  private int detours;
 
   private FailoverWarmUp(
-      NotificationDispatcher notifications, boolean connections, Runnable giveWay) {
+      NotificationDispatcher notifications, Features features, Runnable giveWay) {
     this.giveWay = giveWay;
-    this.connections = connections;
+    this.features = features;
     queue = new EventQueue(this::now, cause -> broken = cause);
     events = new MembershipEvents(queue);
     FrameLease permit = new FrameLease(membership::leaseUntilNanos, now);
@@ -135,11 +158,15 @@ final class FailoverWarmUp {
     executor =
         new EffectExecutor(ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now);
     executor.askKernelBy(this::applyRules);
+    executor.setAddressesBy(request -> queue.post(new Event.AddressesSet(request.number())));
     executor.probeHostsBy(request -> hostProbes.order(request.orders(), now));
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
     queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS));
     queue.post(new Event.StallConfigured(3 * SETTLE_NANOS));
     queue.post(new Event.DampingConfigured(false));
+    if (features.early) {
+      queue.post(new Event.ShortTimersConfigured(SHORT_TIMERS));
+    }
     configure(ips, PlacementRules.NONE);
     queue.post(new Event.LinkSeen(port.state()));
   }
@@ -158,7 +185,7 @@ final class FailoverWarmUp {
             peers,
             false);
     Map<ServiceIp, ConnectionRule> kept = new HashMap<>();
-    if (connections) {
+    if (features.connections) {
       ips.forEach(
           ip -> kept.put(ip, ConnectionRule.of("web", Duration.ofMinutes(1)).withReset(true)));
     }
@@ -169,7 +196,7 @@ final class FailoverWarmUp {
             /* asked= */ true,
             /* fromFile= */ true,
             placement,
-            Map.of(),
+            Map.of("web", AddressMode.OWNER),
             BgpPlan.NONE,
             kept,
             HashOrders.NONE,
@@ -187,6 +214,8 @@ final class FailoverWarmUp {
 
   private void applyRules(KernelRequest request) {
     if (request instanceof KernelRequest.Forward forward) {
+      var card = new ClientLink(/* index= */ 1, MAC, List.of(new LinkAddress(ADDRESS, 24)));
+      detours += Detours.of(forward.rules(), Map.of(LINK, card)).size();
       queue.post(new Event.KernelReported(new KernelReport.Applied(forward.number())));
     }
   }
@@ -214,9 +243,9 @@ final class FailoverWarmUp {
   }
 
   /** Runs all rounds in a few hundred milliseconds, and calls {@code giveWay} before each step. */
-  static Result run(boolean connections, Runnable giveWay) throws InterruptedException {
+  static Result run(Features features, Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
-      FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections, giveWay);
+      FailoverWarmUp warmUp = new FailoverWarmUp(notifications, features, giveWay);
       for (int round = 0; round < ROUNDS; round++) {
         warmUp.failOver(/* crashes= */ round % 2 == 1);
         for (int cuts = 1; cuts < FAILOVERS_PER_ROUND; cuts++) {
@@ -228,7 +257,7 @@ final class FailoverWarmUp {
       if (warmUp.broken != null) {
         throw new IllegalStateException("in the failover warm-up", warmUp.broken);
       }
-      return new Result(warmUp.loop.lastStatus(), warmUp.proxyRounds);
+      return new Result(warmUp.loop.lastStatus(), warmUp.proxyRounds, warmUp.detours);
     }
   }
 
@@ -249,7 +278,7 @@ final class FailoverWarmUp {
    */
   static int runChecks(Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
-      return new FailoverWarmUp(notifications, false, giveWay).changeHealth();
+      return new FailoverWarmUp(notifications, Features.NONE, giveWay).changeHealth();
     }
   }
 
@@ -287,7 +316,7 @@ final class FailoverWarmUp {
     setAddress(PEER);
     install(members);
     setAddress(ADDRESS);
-    if (connections) {
+    if (features.connections) {
       renumber();
     }
     for (int i = 0; i < SETTLE_NANOS / STEP_NANOS / 4; i++) {
@@ -325,8 +354,27 @@ final class FailoverWarmUp {
     queue.post(new Event.HostsProbed(hostProbes.judge(now)));
   }
 
+  /** Gives a second opinion on the third node, and then claims the IPs of the second. */
+  private void claimEarly() throws InterruptedException {
+    pass();
+    receive(members.get(1), new PeerMessage.SilenceQuestion(1, members.getLast()));
+    for (int probe = 0; probe < 2 * PROBES; probe++) {
+      probeHosts(/* answers= */ probe < PROBES);
+      turnAll();
+    }
+    receive(members.getLast(), new PeerMessage.SilenceConfirmed(Long.MAX_VALUE, members.get(1)));
+  }
+
+  private void receive(MemberId from, PeerMessage message) throws InterruptedException {
+    events.messageReceived(from, PeerMessageCodec.encode(message), now);
+    turnAll();
+  }
+
   /** Reports a cut as the detector does, and lets the core probe the host in between. */
   private void cutOff() throws InterruptedException {
+    if (features.early) {
+      claimEarly();
+    }
     MemberId member = members.get(1);
     long sinceNanos = now - STEP_NANOS;
     events.stallChanged(new Stall(member, Stall.Phase.LATE, now - sinceNanos));

@@ -2,6 +2,7 @@ package dev.starling.speaker.jvm;
 
 import dev.starling.arpndp.pcap.PcapLink;
 import dev.starling.membership.MembershipStatus;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.loop.Loop;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
@@ -59,16 +60,18 @@ public final class WarmUps {
    * Starts the failover warm-up on one thread, which yields to real work for the first ten seconds.
    * It yields for two minutes to a backlog, and for ten to a starved cluster of many speakers.
    *
-   * @param connections whether its failovers keep connections
-   * @param checks whether a service has health checks
+   * @param keepsConnections whether a plan keeps connections, although the settings may not
    * @param heap takes over the thread after the warm-up
    */
   public static void failover(
       Loop loop,
       Supplier<MembershipStatus> group,
-      boolean connections,
-      boolean checks,
+      SpeakerSettings settings,
+      boolean keepsConnections,
       HeapKeeper heap) {
+    boolean connections = keepsConnections || settings.keepsConnections();
+    boolean early = settings.detection().shortTimers().isPresent();
+    boolean checks = settings.services().stream().anyMatch(each -> !each.checks().isEmpty());
     start(
         () -> {
           try {
@@ -86,7 +89,7 @@ public final class WarmUps {
                   stepNanos[0] = System.nanoTime();
                 };
             FailoverWarmUp.runMembership(giveWay);
-            var _ = FailoverWarmUp.run(connections, giveWay);
+            var _ = FailoverWarmUp.run(new FailoverWarmUp.Features(connections, early), giveWay);
             if (checks) {
               var _ = FailoverWarmUp.runChecks(giveWay);
             }

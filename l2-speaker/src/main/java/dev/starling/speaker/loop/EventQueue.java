@@ -206,6 +206,7 @@ public final class EventQueue {
       case Event.RestartRequested _ -> "RestartRequested";
       case Event.Restored _ -> "Restored";
       case Event.StallConfigured _ -> "StallConfigured";
+      case Event.ShortTimersConfigured _ -> "ShortTimersConfigured";
       case Event.DampingConfigured _ -> "DampingConfigured";
       case Event.Paused _ -> "Paused";
       case Event.StallChanged _ -> "StallChanged";

@@ -53,6 +53,7 @@ final class Examples {
         new Note.UnknownMember("n9"),
         new Note.Claimed(IP, "web", FlightRecord.Cause.DEATH, "n2"),
         new Note.Released(IP, "web", "moved", "n3"),
+        new Note.GivenBack("n2", IP, 1, 20, 10_000),
         new Note.Failover(FAILOVER),
         new Note.LeaseChanged(false, 60),
         new Note.LinkChanged("eth0", "gone", false),

@@ -46,6 +46,8 @@ class WireProtocolTest {
             "extended",
                 new PeerMessage.Extended(
                     described, new TreeMap<>(Map.of(200, List.of((byte) 1, (byte) 2)))),
+            "silence-question", new PeerMessage.SilenceQuestion(7, n1),
+            "silence-confirmed", new PeerMessage.SilenceConfirmed(7, n1),
             "applied", new PeerMessage.Applied(7),
             "relayed", new PeerMessage.Relayed(n1, n2, described));
 
@@ -87,6 +89,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.VOTE_ONLY + " marks a member that only votes");
     lines.add("field " + FieldCodec.HELD_IPS + " has the primaries");
     lines.add("field " + FieldCodec.PRIMARIES + " has the roles, terms and votes");
+    lines.add("field " + FieldCodec.EARLY_CLAIMS + " has the wrong early claims");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 

@@ -15,10 +15,12 @@ class FailoverWarmUpTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatIsRehearsedIsARealFailover(boolean connections) throws InterruptedException {
-    FailoverWarmUp.Result result = FailoverWarmUp.run(connections, () -> {});
+    FailoverWarmUp.Result result =
+        FailoverWarmUp.run(new FailoverWarmUp.Features(connections, false), () -> {});
     SpeakerStatus status = result.status();
 
     assertThat(result.proxyRounds()).isEqualTo(3);
+    assertThat(result.detours() > 0).isEqualTo(connections);
     assertThat(status.state()).isEqualTo(SpeakerState.ACTIVE);
     assertThat(status.ips()).anyMatch(SpeakerStatus.IpStatus::answering);
     assertThat(status.failovers())
@@ -32,8 +34,17 @@ class FailoverWarmUpTest {
 
   @Test
   void mostFailoversAreSilentCutsThatMoveIps() throws InterruptedException {
-    assertThat(FailoverWarmUp.run(false, () -> {}).status().failovers())
+    assertThat(FailoverWarmUp.run(FailoverWarmUp.Features.NONE, () -> {}).status().failovers())
         .filteredOn(flight -> flight.cause() == FlightRecord.Cause.DEATH)
+        .hasSizeGreaterThan(6);
+  }
+
+  @Test
+  void withShortTimersMostOfThemAreEarlyClaims() throws InterruptedException {
+    var features = new FailoverWarmUp.Features(true, true);
+
+    assertThat(FailoverWarmUp.run(features, () -> {}).status().failovers())
+        .filteredOn(flight -> flight.cause() == FlightRecord.Cause.DEATH && flight.viewNanos() == 0)
         .hasSizeGreaterThan(6);
   }
 

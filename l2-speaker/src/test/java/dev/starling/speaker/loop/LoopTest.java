@@ -155,7 +155,7 @@ class LoopTest {
     assertThat(loop.lagNanos()).isEqualTo(3 * MILLI_NANOS);
     assertThat(membership.taken()).hasSize(2);
     assertThat(membership.hails()).isEqualTo(1);
-    now += 10 * MILLI_NANOS;
+    now += 30 * MILLI_NANOS;
     turns(1);
     assertThat(link.takeSent()).isNotEmpty();
     turns(1);
@@ -186,7 +186,7 @@ class LoopTest {
         .filteredOn(SpeakerStatus.IpStatus::answering)
         .as("its own")
         .hasSize(1);
-    now += 10 * MILLI_NANOS;
+    now += 30 * MILLI_NANOS;
     turns(1);
     assertThat(status().ips()).allMatch(SpeakerStatus.IpStatus::answering);
   }

@@ -18,9 +18,6 @@ final class StarvationDetector {
   /** This many late ticks mean starvation. A single pause of the process may cause one or two. */
   private static final int LATE_TICKS = 3;
 
-  /** A tick is late only from this delay on, so that a garbage collection never counts. */
-  private static final long LATE_NANOS_MIN = 50_000_000L;
-
   /** The late ticks must fall within this time. Starvation ends this long after the last one. */
   private static final long WINDOW_NANOS = 10_000_000_000L;
 
@@ -34,7 +31,7 @@ final class StarvationDetector {
   private final SortedMap<MemberId, Long> starvedPeers = new TreeMap<>();
 
   StarvationDetector(DetectorSettings settings) {
-    thresholdNanos = Math.max(settings.timeoutNanos() / 4, LATE_NANOS_MIN);
+    thresholdNanos = settings.timeoutNanos() / 4;
   }
 
   /** Records a tick that ran {@code lateNanos} after it was due. */

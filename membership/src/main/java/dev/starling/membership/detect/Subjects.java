@@ -28,7 +28,6 @@ final class Subjects {
   private static final long ASSUMED_DELAY_NANOS = 100_000_000;
 
   private static final int CROWDED_GRACES = 5;
-  private static final long STANDARD_TIMEOUT_NANOS = DetectorSettings.standard().timeoutNanos();
 
   private final DetectorSettings settings;
   private final long timeoutNanos;
@@ -120,15 +119,10 @@ final class Subjects {
   /**
    * Ends the joiners' grace once this member lacks its lease, which they may be withholding. In a
    * large view they are too few for that, and an overload is the likely cause.
-   *
-   * <p>With a short timeout, the join itself causes lapses of a few milliseconds, while the cold
-   * JVM needs a hundred times as long for its first reply. So a lapse counts only once it would
-   * also have ended a lease of the default length.
    */
   void reviewJoiners(int members, long leaseEndNanos, long nowNanos) {
-    long patienceNanos = Math.max(0, STANDARD_TIMEOUT_NANOS - timeoutNanos);
     if (leaseEndNanos == Long.MAX_VALUE
-        || leaseEndNanos + patienceNanos - nowNanos > 0
+        || leaseEndNanos - nowNanos > 0
         || (members > Heartbeats.SMALL_VIEW
             && 2 * Arrays.stream(all).filter(it -> it.joining).count() <= probed.size())) {
       return;

@@ -16,15 +16,8 @@ class JoinerGraceTest {
   private static final MemberId JOINER = MemberId.of("n5", 1);
 
   @ParameterizedTest
-  @CsvSource({
-    "50, 200, -1, true",
-    "50, 200, 0, false",
-    "250, 900, 0, false",
-    "5, 17, 10, true",
-    "5, 17, 182, true",
-    "5, 17, 183, false"
-  })
-  void onlyALapseThatTheDefaultTimersWouldSeeEndsTheGrace(
+  @CsvSource({"50, 200, -1, true", "50, 200, 0, false", "250, 900, 0, false"})
+  void aLapseOfTheLeaseEndsTheGrace(
       int intervalMillis, int timeoutMillis, int lapseMillis, boolean kept) {
     var subjects =
         new Subjects(

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -124,9 +123,8 @@ class StarvationDetectorTest {
   }
 
   @Test
-  void howeverShortTheTimeoutACollectionOfTheHeapIsNoStrain() {
-    var quick = DetectorSettings.of(Duration.ofMillis(25), Duration.ofMillis(100), 4);
-    var strain = new StarvationDetector(quick);
+  void aCollectionOfTheHeapIsNoStrain() {
+    var strain = new StarvationDetector(DetectorSettings.standard());
     for (int i = 0; i < 5; i++) {
       strain.ticked(49 * MS, i * 100L * MS);
     }

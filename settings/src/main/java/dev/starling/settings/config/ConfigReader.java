@@ -291,15 +291,22 @@ final class ConfigReader {
         unsaid && !byFile
             ? Settings.OBSERVERS_IN_KUBERNETES
             : section.integer(Settings.DETECTION_OBSERVERS);
-    // A lease ends a tenth of the timeout early, and must outlive three lost or late probes.
-    long leaseNanos = timeout.toNanos() - timeout.toNanos() / 10;
-    if (faults.count() == before && leaseNanos < 3 * interval.toNanos()) {
-      long least = (interval.toMillis() * 30 + 8) / 9;
+    // A lease ends a tenth of the timeout early, and must outlive three lost or late heartbeats. A
+    // short timeout must span two gaps between probes.
+    boolean isShort = Detection.isShort(timeout);
+    long mostNanos =
+        isShort ? timeout.toNanos() / 2 : (timeout.toNanos() - timeout.toNanos() / 10) / 3;
+    if (faults.count() == before && interval.toNanos() > mostNanos) {
+      Duration twice = interval.multipliedBy(2);
+      long least =
+          isShort && Detection.isShort(twice)
+              ? twice.toMillis()
+              : (interval.toMillis() * 30 + 8) / 9;
       String problem =
           Durations.text(timeout.toMillis())
               + " is too short for an interval of "
               + Durations.text(interval.toMillis());
-      String most = Durations.text(leaseNanos / 3_000_000);
+      String most = Durations.text(mostNanos / 1_000_000);
       String remedy =
           "give at least " + Durations.text(least) + ", or an interval of at most " + most;
       section.get(Settings.DETECTION_TIMEOUT).fault(problem, remedy);

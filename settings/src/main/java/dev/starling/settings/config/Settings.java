@@ -221,20 +221,21 @@ public final class Settings {
                   + " nodes.");
   static final Setting DETECTION_INTERVAL =
       ROWS.row("detection.interval", Kind.DURATION, 2, 5_000)
-          .byDefault("50ms")
+          .byDefault(SpeakerSettings.Detection.INTERVAL.toMillis() + "ms")
           .onlyAtStart()
           .doc(
-              "Time between heartbeats. With a shorter time, more of them can be lost within"
-                  + " `detection.timeout` without a failover.");
+              "Time between heartbeats, which are at least 50 ms apart. With a `detection.timeout`"
+                  + " below 200 ms, it is instead the time between probes of the owner's host.");
   static final Setting DETECTION_TIMEOUT =
-      ROWS.row("detection.timeout", Kind.DURATION, 8, 60_000)
-          .byDefault("200ms")
+      ROWS.row("detection.timeout", Kind.DURATION, 4, 60_000)
+          .byDefault(SpeakerSettings.Detection.TIMEOUT.toMillis() + "ms")
           .onlyAtStart()
           .doc(
-              "How long a node may be silent before its peers suspect that it is dead. At"
-                  + " least 3.34 times `detection.interval`. A shorter time risks false failovers."
-                  + " Use the same value on all nodes, or a node that is cut off may go on answering"
-                  + " until the longest value has passed.");
+              "How long a node may be silent before its peers take it for dead. At least 3.34 times"
+                  + " `detection.interval`. A value below 200 ms needs only twice the interval, and"
+                  + " lets the successor [claim early](../guides/fast-failover.md). Use the same"
+                  + " value on all nodes, or a node that is cut off may go on answering until the"
+                  + " longest value has passed.");
   static final Setting DETECTION_OBSERVERS =
       ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
           .byDefault("4", "`4`; with Kubernetes `16` while another member sets it")
@@ -252,7 +253,7 @@ public final class Settings {
           .byDefault(SpeakerSettings.STALL_GRACE.toSeconds() + "s")
           .doc(
               "How long a node [keeps its IPs](../explanation/stalls.md) while its speaker"
-                  + " hangs but its kernel still answers. A value no longer than `detection.timeout`"
+                  + " hangs but its kernel still answers. A value no longer than `detection.timeout` or 200 ms"
                   + " turns this off. If the nodes differ, the shortest value applies.");
 
   static final Setting SETTLE =

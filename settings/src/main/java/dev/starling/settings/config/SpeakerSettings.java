@@ -6,6 +6,7 @@ import dev.starling.core.step.bgpplan.BgpSettings;
 import dev.starling.core.step.bgpplan.ClusterSettings;
 import dev.starling.core.step.bgpplan.PeerMerge;
 import dev.starling.core.step.bgpplan.Peering;
+import dev.starling.core.step.time.ShortTimers;
 import dev.starling.frr.model.Password;
 import dev.starling.frr.model.Router;
 import dev.starling.settings.config.bgp.BgpSection;
@@ -14,9 +15,11 @@ import dev.starling.settings.config.health.Fence;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +80,33 @@ public record SpeakerSettings(
       int observers,
       boolean fewerObservers,
       boolean hostProbe,
-      Duration stallGrace) {}
+      Duration stallGrace) {
+    /** The default timers. The heartbeats never run faster. */
+    static final Duration INTERVAL = Duration.ofMillis(50);
+
+    static final Duration TIMEOUT = Duration.ofMillis(200);
+
+    /** Whether this timeout is too short for heartbeats, and applies to probes of hosts instead. */
+    public static boolean isShort(Duration timeout) {
+      return timeout.compareTo(TIMEOUT) < 0;
+    }
+
+    /** Returns the time between two heartbeats. */
+    public Duration heartbeatInterval() {
+      return isShort(timeout) ? INTERVAL : Collections.max(List.of(interval, INTERVAL));
+    }
+
+    /** Returns how long a member may be silent before the view drops it. */
+    public Duration viewTimeout() {
+      return isShort(timeout) ? TIMEOUT : timeout;
+    }
+
+    public Optional<ShortTimers> shortTimers() {
+      return isShort(timeout)
+          ? Optional.of(new ShortTimers(interval.toNanos(), timeout.toNanos()))
+          : Optional.empty();
+    }
+  }
 
   /** The section {@code http}. Its hosts are in lower case and have no final dot. */
   public record Http(InetSocketAddress address, List<String> hosts, boolean metricsOnly) {}

@@ -130,6 +130,7 @@ public final class DescriptionExchange {
       }
       case PeerMessage.Applied(long sequence) -> own.acknowledged(origin, sequence);
       case PeerMessage.Relayed relayed -> relayed(hop, relayed, out);
+      case PeerMessage.OfEarlyClaim _ -> {}
       case null -> out.note(new Note.BadMessage(memberTable.nameOf(origin), "unreadable"));
     }
   }

@@ -9,6 +9,7 @@ import dev.starling.core.Plan;
 import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.links.Uplinks;
+import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +68,7 @@ public final class IsolationDetector {
    * How long a lone speaker delays its claims once its witness answers. It sends a hello to all
    * missing members, and one that was evicted by mistake replies within this time.
    */
-  private final long helloWaitNanos;
+  private static final long HELLO_WAIT_NANOS = 3 * Delays.PROBE_GAP_NANOS;
 
   private Survival survival = Survival.NONE;
   private final WitnessMonitor witness = new WitnessMonitor();
@@ -104,11 +105,6 @@ public final class IsolationDetector {
    * @param peerLeaving whether a peer drains or restarts
    */
   public record GroupState(boolean alone, boolean pair, boolean peerLeaving, boolean leased) {}
-
-  /** Creates a detector that gives a hello as much time as a round of probes has. */
-  public IsolationDetector(long probeGapNanos) {
-    helloWaitNanos = 3 * probeGapNanos;
-  }
 
   public void plan(Plan plan, LinkPolicy policy) {
     neighbours.plan(plan, policy);
@@ -269,7 +265,7 @@ public final class IsolationDetector {
     if (!group.alone() || !witness.answers()) {
       helloEndsNanos = NEVER;
     } else if (helloEndsNanos == NEVER) {
-      helloEndsNanos = peersLeftOrderly ? nowNanos : nowNanos + helloWaitNanos;
+      helloEndsNanos = peersLeftOrderly ? nowNanos : nowNanos + HELLO_WAIT_NANOS;
       effects.add(new Effect.Hail());
     }
     helloWaitIsOver = Instants.hasCome(helloEndsNanos, nowNanos);

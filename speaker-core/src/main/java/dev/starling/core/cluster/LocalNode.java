@@ -23,7 +23,7 @@ public record LocalNode(
     IsolationDetector isolation) {
 
   /** Returns the state of a speaker that has no view yet. */
-  public static LocalNode start(MemberId self, String node, long settleNanos, long probeGapNanos) {
+  public static LocalNode start(MemberId self, String node, long settleNanos) {
     var members = new MemberTable(self, node);
     var own = new LocalMemberState();
     return new LocalNode(
@@ -32,7 +32,7 @@ public record LocalNode(
         new DescriptionExchange(self, members, own),
         new Settling(settleNanos),
         new DrainState(),
-        new IsolationDetector(probeGapNanos));
+        new IsolationDetector());
   }
 
   /** Whether this speaker has settled, and has described itself so. */

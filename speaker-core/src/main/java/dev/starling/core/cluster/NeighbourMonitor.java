@@ -91,16 +91,12 @@ final class NeighbourMonitor {
   private long endNanos = Instants.NEVER;
   private long pausedUntilNanos = Instants.NEVER;
 
-  /**
-   * Finds the IPs for which a neighbour's reply is enough. A unique IP needs a quorum. No probe
-   * could reveal a second primary or a second route, so those need a witness.
-   */
+  /** Finds the IPs for which a neighbour's reply is enough. */
   void plan(Plan plan, LinkPolicy policy) {
     speakers = policy.speakers();
     ips =
         plan.services().stream()
-            .filter(it -> !it.unique() && !it.isRouted())
-            .filter(it -> !policy.withOnClaim().contains(it.name()))
+            .filter(policy::toleratesTwoOwners)
             .flatMap(it -> it.ips().stream())
             .collect(Collectors.toCollection(TreeSet::new));
     evidence = new WeakEvidence(evidence.phase(), evidence.links(), ips, evidence.lasting());

@@ -110,7 +110,7 @@ public final class UniqueGuard implements Part {
         Event.MessageReceived.class,
         (it, now, _) -> {
           received(it.from(), it.message(), now);
-          return !(it.message() instanceof PeerMessage.Applied);
+          return !PeerMessage.isBrief(it.message());
         });
     on.change(Event.Dropped.class, (it, _, _) -> dropped(it));
   }

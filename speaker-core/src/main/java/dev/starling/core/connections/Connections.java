@@ -308,8 +308,8 @@ public final class Connections implements RoutinePart, FieldSource {
    * the rules again would only lengthen the failover.
    */
   private boolean gainsOnlyServed(Assignment next) {
-    Set<ServiceIp> before = elected.assignment().owned().keySet();
-    Set<ServiceIp> owned = next.owned().keySet();
+    Set<ServiceIp> before = elected.assignment().served().keySet();
+    Set<ServiceIp> owned = next.served().keySet();
     Set<ServiceIp> served = divider.served();
     return served.size() >= MANY_IPS
         && owned.size() > before.size()
@@ -406,6 +406,11 @@ public final class Connections implements RoutinePart, FieldSource {
   public void releaseRoutes(StepEffects out) {
     boolean rulesPending = routesChanged || !forwarding.gate.waiting().isEmpty();
     routeGate.release(own.drainable(), rulesPending, out);
+  }
+
+  /** Whether the kernel has yet to apply the latest rules. */
+  public boolean awaitsRules() {
+    return forwarding.gate.isPending();
   }
 
   /** Returns the IPs that this host serves without owning them, and so needs the addresses of. */

@@ -103,7 +103,7 @@ final class OwnHoldings {
 
   private long chooseServed(ElectedState elected, List<BgpStatus.Route> routes, long nowNanos) {
     Set<ServiceIp> before = serving;
-    serving = new HashSet<>(elected.assignment().owned().keySet());
+    serving = new HashSet<>(elected.assignment().served().keySet());
     routes.stream().filter(BgpStatus.Route::isAnnounced).forEach(route -> serving.add(route.ip()));
     var position =
         new FlowDivider.Position(

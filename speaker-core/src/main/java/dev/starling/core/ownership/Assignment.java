@@ -5,6 +5,7 @@ import dev.starling.election.ServiceIp;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param election the number of the election; the same number means the same result
  * @param owned the IPs that this node owns, with their services
+ * @param served the same, and those that it has claimed early. The answers, the addresses and the
+ *     forwarding rules follow these
  * @param owners the owner of each IP that has one
  * @param proxies the IPs whose owners are restarting, with the node that answers for each
  * @param services finds the service of an IP, or null
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record Assignment(
     long election,
     SortedMap<ServiceIp, ServicePlan> owned,
+    SortedMap<ServiceIp, ServicePlan> served,
     SortedMap<ServiceIp, String> owners,
     Map<ServiceIp, Proxy> proxies,
     Function<ServiceIp, @Nullable ServicePlan> services,
@@ -38,10 +42,21 @@ public record Assignment(
           0,
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
+          Collections.emptySortedMap(),
           Map.of(),
           _ -> null,
           _ -> false,
           false);
+
+  /** Returns a result with another number, in which this node also serves the {@code early} IPs. */
+  public Assignment serving(SortedMap<ServiceIp, ServicePlan> early, long number, boolean byPlan) {
+    SortedMap<ServiceIp, ServicePlan> all = owned;
+    if (!early.isEmpty()) {
+      all = new TreeMap<>(owned);
+      all.putAll(early);
+    }
+    return new Assignment(number, owned, all, owners, proxies, services, refused, byPlan);
+  }
 
   /**
    * The node that answers for an IP of a restarting owner.

@@ -1,5 +1,6 @@
 package dev.starling.core.ownership;
 
+import dev.starling.core.ServicePlan;
 import dev.starling.core.Silence;
 import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.election.NodeFacts;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,6 +172,26 @@ final class Ballot {
       }
       changes.set(proposal.ip(), proposal.previous, objection == null ? proposal.winner : null);
     }
+  }
+
+  /** Returns, by owner, the IPs of the wanted services that this node would claim if that died. */
+  static SortedMap<String, SortedMap<ServiceIp, ServicePlan>> successions(
+      Proposal.Round round, List<ClaimRule> rules, Predicate<ServicePlan> wanted) {
+    SortedMap<String, SortedMap<ServiceIp, ServicePlan>> byOwner = new TreeMap<>();
+    Map<String, Proposal.Round> rounds = new HashMap<>();
+    for (IpRanking ranking : round.table().rankings().values()) {
+      String owner = round.table().owners().get(ranking.ip());
+      if (owner != null
+          && wanted.test(ranking.service())
+          && round.node().equals(ranking.successor(owner, round.facts()))
+          && !owner.equals(round.node())) {
+        var without = rounds.computeIfAbsent(owner, round::without);
+        if (firstObjection(rules, new Proposal(without, ranking, round.node(), owner)) == null) {
+          byOwner.computeIfAbsent(owner, _ -> new TreeMap<>()).put(ranking.ip(), ranking.service());
+        }
+      }
+    }
+    return byOwner;
   }
 
   /** Whether the rules would let this node answer for a restarting owner's unique IP. */

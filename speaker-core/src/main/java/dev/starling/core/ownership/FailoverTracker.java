@@ -6,6 +6,7 @@ import dev.starling.election.ServiceIp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the phases of each failover in which this speaker became the owner.
@@ -57,9 +59,31 @@ public final class FailoverTracker {
   }
 
   private record Move(
-      FlightRecord.Cause cause, String from, List<ServiceIp> ips, List<String> services) {}
+      FlightRecord.Cause cause, String from, List<ServiceIp> ips, List<String> services) {
+    static Move of(
+        FlightRecord.Cause cause,
+        String from,
+        List<ServiceIp> ips,
+        Function<ServiceIp, String> serviceOf) {
+      return new Move(cause, from, ips, ips.stream().map(serviceOf).distinct().toList());
+    }
+  }
 
   private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
+
+  /** IPs that this node serves before the view. Their records get the times of that claim. */
+  private static final class Early {
+    final Set<ServiceIp> ips;
+    final Suspicion verdict;
+    long announcedNanos;
+
+    Early(Set<ServiceIp> ips, Suspicion verdict) {
+      this.ips = ips;
+      this.verdict = verdict;
+    }
+  }
+
+  private final Map<String, Early> early = new HashMap<>();
   private final List<Open> open = new ArrayList<>();
   private final Deque<FlightRecord> last = new ArrayDeque<>();
 
@@ -79,6 +103,15 @@ public final class FailoverTracker {
     remember(node, new Suspicion(lastHeardNanos, nowNanos, true));
   }
 
+  /** Records that this node serves IPs of {@code owner}, whose host has just been found silent. */
+  public void claimedEarly(String owner, Set<ServiceIp> ips, long lastHeardNanos, long nowNanos) {
+    early.put(owner, new Early(ips, new Suspicion(lastHeardNanos, nowNanos, false)));
+  }
+
+  public void earlyClaimEnded(String owner) {
+    early.remove(owner);
+  }
+
   private void remember(String node, Suspicion suspicion) {
     if (suspicions.size() < SUSPICIONS_MAX || suspicions.containsKey(node)) {
       suspicions.put(node, suspicion);
@@ -93,8 +126,10 @@ public final class FailoverTracker {
   /**
    * Opens a record for each cause and previous owner of one step's claims. An IP that returns to an
    * open record needs no second one.
+   *
+   * @return the records that are complete at once, because an early claim has announced their IPs
    */
-  void claimed(
+  List<FlightRecord> claimed(
       Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims,
       Function<ServiceIp, String> serviceOf,
       String to,
@@ -102,24 +137,37 @@ public final class FailoverTracker {
       long viewNanos,
       long nowNanos) {
     if (claims.isEmpty()) {
-      return;
+      return List.of();
     }
+    List<FlightRecord> complete = new ArrayList<>();
     Set<ServiceIp> recorded = new HashSet<>();
     open.stream().filter(each -> each.reclaimed).forEach(each -> recorded.addAll(each.ips));
     claims.forEach(
         (cause, byOwner) ->
             byOwner.forEach(
                 (from, all) -> {
+                  Early ahead = early.get(from);
+                  if (ahead != null && ahead.announcedNanos != 0) {
+                    List<ServiceIp> ips = all.stream().filter(ahead.ips::contains).toList();
+                    if (recorded.addAll(ips)) {
+                      var move = Move.of(cause, from, ips, serviceOf);
+                      long nanos = ahead.verdict.nanos;
+                      complete.add(
+                          record(move, to, epoch, ahead.verdict, 0, nanos)
+                              .announcedAt(ahead.announcedNanos));
+                    }
+                  }
                   List<ServiceIp> ips = all.stream().filter(ip -> !recorded.contains(ip)).toList();
                   if (!ips.isEmpty()) {
-                    var move =
-                        new Move(cause, from, ips, ips.stream().map(serviceOf).distinct().toList());
+                    var move = Move.of(cause, from, ips, serviceOf);
                     open.add(new Open(record(move, to, epoch, viewNanos, nowNanos), ips));
                   }
                 }));
     while (open.size() > KEPT) {
       open.removeFirst();
     }
+    keep(complete);
+    return complete;
   }
 
   /**
@@ -143,11 +191,20 @@ public final class FailoverTracker {
     List<FlightRecord> closed =
         open.stream().filter(sent).map(each -> each.flight.announcedAt(nowNanos)).toList();
     open.removeIf(sent);
+    keep(closed);
+    for (Early each : early.values()) {
+      if (each.announcedNanos == 0 && each.verdict.nanos - nowNanos <= 0) {
+        each.announcedNanos = nowNanos;
+      }
+    }
+    return closed;
+  }
+
+  private void keep(List<FlightRecord> closed) {
     closed.forEach(last::addFirst);
     while (last.size() > KEPT) {
       last.removeLast();
     }
-    return closed;
   }
 
   /** Returns the latest failovers, newest first. */
@@ -160,8 +217,19 @@ public final class FailoverTracker {
     boolean death = cause == FlightRecord.Cause.DEATH;
     Suspicion suspicion = death ? suspicions.get(move.from) : null;
     long decidedNanos = (suspicion != null && suspicion.inGrace()) ? suspicion.nanos() : viewNanos;
+    boolean byView = death || cause == FlightRecord.Cause.MERGE;
+    return record(move, to, epoch, suspicion, byView ? decidedNanos : 0, nowNanos);
+  }
+
+  private static FlightRecord record(
+      Move move,
+      String to,
+      String epoch,
+      @Nullable Suspicion suspicion,
+      long viewNanos,
+      long claimedNanos) {
     return new FlightRecord(
-        cause,
+        move.cause,
         move.from,
         to,
         epoch,
@@ -170,8 +238,8 @@ public final class FailoverTracker {
         move.services,
         suspicion == null ? 0 : suspicion.lastHeardNanos(),
         suspicion == null ? 0 : suspicion.nanos(),
-        death || cause == FlightRecord.Cause.MERGE ? decidedNanos : 0,
-        nowNanos,
+        viewNanos,
+        claimedNanos,
         0);
   }
 }

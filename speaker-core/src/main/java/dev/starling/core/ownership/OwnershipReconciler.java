@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -322,20 +323,23 @@ public final class OwnershipReconciler implements ElectionPart {
         new Assignment(
             assignment.election() + 1,
             outcome.owned(),
+            outcome.owned(),
             table.owners(),
             proxied,
             table::serviceOf,
             table::isRefused,
             trigger == ClaimCauses.Trigger.CONFIGURATION);
     failovers.retain(outcome.owned().keySet()::contains, this::isAnnouncedByPeer, nowNanos);
-    failovers.claimed(
-        outcome.claims(),
-        ip -> Objects.requireNonNull(outcome.owned().get(ip)).name(),
-        node,
-        view.view().id().toString(),
-        view.nanos(),
-        nowNanos);
+    List<FlightRecord> early =
+        failovers.claimed(
+            outcome.claims(),
+            ip -> Objects.requireNonNull(outcome.owned().get(ip)).name(),
+            node,
+            view.view().id().toString(),
+            view.nanos(),
+            nowNanos);
     outcome.notes().forEach(out::note);
+    early.forEach(flight -> out.note(new Note.Failover(flight)));
   }
 
   private boolean isAnnouncedByPeer(ServiceIp ip) {
@@ -451,6 +455,14 @@ public final class OwnershipReconciler implements ElectionPart {
       }
     }
     return delays.get(ip);
+  }
+
+  /** See {@link Ballot#successions}. The members and the rules are those of the last election. */
+  public SortedMap<String, SortedMap<ServiceIp, ServicePlan>> successions(
+      Predicate<ServicePlan> wanted) {
+    Key key = Objects.requireNonNull(lastKey, "no election has run");
+    return Ballot.successions(
+        new Proposal.Round(node, key.facts, table, primaryRule), key.rules, wanted);
   }
 
   /** Returns the latest failovers to this node, newest first. */

@@ -5,6 +5,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class Proposal {
   /** What the proposals of one election share: this node, the members and the last result. */
   record Round(
-      String node, SortedMap<String, NodeFacts> facts, OwnerTable table, ClaimRule primaries) {}
+      String node, SortedMap<String, NodeFacts> facts, OwnerTable table, ClaimRule primaries) {
+    Round without(String member) {
+      SortedMap<String, NodeFacts> rest = new TreeMap<>(facts);
+      rest.remove(member);
+      return new Round(node, rest, table, primaries);
+    }
+  }
 
   final Round round;
   final IpRanking ranking;

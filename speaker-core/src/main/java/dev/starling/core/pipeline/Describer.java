@@ -60,11 +60,11 @@ final class Describer implements ElectionPart {
     on.report(Event.MessageReceived.class, this::received);
   }
 
-  /** Returns false for an acknowledgement that this speaker does not wait for. */
+  /** Returns false for a message without a description, unless this speaker waits for it. */
   private boolean received(Event.MessageReceived it, long nowNanos, StepEffects out) {
     int missing = own.unacknowledged();
     exchange.received(it.from(), it.message(), nowNanos, out);
-    return !(it.message() instanceof PeerMessage.Applied) || own.unacknowledged() != missing;
+    return !PeerMessage.isBrief(it.message()) || own.unacknowledged() != missing;
   }
 
   /** Sends the description if it or the view has changed, or if an acknowledgement is overdue. */

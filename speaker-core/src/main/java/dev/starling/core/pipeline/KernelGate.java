@@ -35,6 +35,9 @@ record KernelGate(Parts parts) {
     parts.addresses.keep(stillServed(assignment, inputs, nowNanos));
     Set<ServiceIp> awaitingAddresses = parts.addresses.elected(assignment, awaitingRules);
     parts.l2.withhold(awaitingAddresses, awaitingRules);
+    if (parts.early.pollGivenBack(connections.awaitsRules(), nowNanos)) {
+      parts.l2.announceAgain(nowNanos);
+    }
     parts.bgp.withhold(connections.unjoined(), parts.probes.unproven());
     parts.advertisers.forEach(it -> it.keepSilent(unserved));
   }

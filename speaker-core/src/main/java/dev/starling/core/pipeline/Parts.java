@@ -2,6 +2,7 @@ package dev.starling.core.pipeline;
 
 import dev.starling.core.absence.ProxyTable;
 import dev.starling.core.absence.delay.TakeoverDelays;
+import dev.starling.core.absence.early.EarlyClaims;
 import dev.starling.core.absence.primary.Primaries;
 import dev.starling.core.absence.restart.GraceServiceProbes;
 import dev.starling.core.absence.restart.ProxyAdvertiser;
@@ -70,6 +71,7 @@ final class Parts {
   final StallGrace stalls;
   final Primaries primaries;
   final TakeoverDelays delays;
+  final EarlyClaims early;
   final OwnershipReconciler ownership;
   final ServiceLists serviceLists;
   final StartConditions start;
@@ -101,7 +103,7 @@ final class Parts {
       long seed,
       long nowNanos) {
     step = new StepContext(node, leaseNanos);
-    local = LocalNode.start(self, node, settleNanos, step.probeGapNanos());
+    local = LocalNode.start(self, node, settleNanos);
     MemberTable members = local.members();
     var failovers = new FailoverTracker();
     quorums = new QuorumTracker(step, local);
@@ -128,6 +130,7 @@ final class Parts {
             local,
             new Primaries.Surroundings(links, linkChecks, placement, ownership, restarts));
     delays = new TakeoverDelays(step, members, table);
+    early = new EarlyClaims(step, members, nodes, links, ownership, failovers);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
     stale = new StalePlans(node, members, local.exchange(), ownership);
     probes = new ServiceProbes(step, local, table, placement, restarts::isResuming);
@@ -188,6 +191,7 @@ final class Parts {
         primaries,
         delays,
         // What this node answers, announces and asks of its kernel.
+        early,
         stalls,
         new OutsideClaims(local.members(), table, nodes),
         l2,

@@ -16,6 +16,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 
 /**
@@ -35,6 +36,9 @@ import java.util.SortedMap;
 public final class Pipeline {
   /** With more owned IPs in the cluster than this, the peers' announcements share steps. */
   private static final int MANY_IPS = 250;
+
+  /** With more services than this, their changes of health share steps. */
+  private static final int MANY_SERVICES = 8;
 
   /**
    * The longest series of short steps. It bounds the harm if a handler overlooks a changed fact.
@@ -74,6 +78,11 @@ public final class Pipeline {
   public boolean defer(Event event, long arrivedNanos, long nowNanos) {
     if (event instanceof Event.ForeignClaim claim && isOneOfMany(claim)) {
       return deferred.addAnnouncement(claim, arrivedNanos, nowNanos);
+    }
+    if (event instanceof Event.HealthChanged result
+        && isRunning()
+        && Objects.requireNonNull(step.plan()).services().size() > MANY_SERVICES) {
+      return deferred.addHealth(result, arrivedNanos, nowNanos);
     }
     return isRunning()
         && local.members().isLarge()
@@ -207,7 +216,8 @@ public final class Pipeline {
         Instants.earlier(
             parts.quorums.expiryNanos(inputs.quorum()),
             inputs.described() ? Instants.NEVER : step.descriptionsDueNanos());
-    return parts.ownership.elect(inputs, parts.rules(), nowNanos, out);
+    Assignment elected = parts.ownership.elect(inputs, parts.rules(), nowNanos, out);
+    return parts.early.addTo(elected, inputs, nowNanos, out);
   }
 
   private void emit(Assignment assignment, long nowNanos, StepEffects out) {

@@ -45,6 +45,11 @@ public final class KernelWait {
     return waiting;
   }
 
+  /** Whether the kernel has yet to carry the last request out. */
+  public boolean isPending() {
+    return confirmed < requests;
+  }
+
   public void claim(Set<ServiceIp> ips) {
     Set<ServiceIp> next = new HashSet<>(waiting);
     next.addAll(ips);

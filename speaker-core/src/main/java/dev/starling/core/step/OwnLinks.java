@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code OutageCheck} delays an eviction while the switch may pause.
  *   <li>{@code DeadHostCheck} ends a restart grace.
+ *   <li>{@code OwnerWatch} lets one of a pair claim IPs before the view.
  *   <li>{@code WitnessMonitor} lets a speaker that is alone claim IPs.
  *   <li>{@code TieLink} lets half of the hosts have a primary.
  *   <li>{@code PathCheck} demotes a link that the peers have proved dead.

@@ -156,11 +156,6 @@ public final class StepContext {
     return leaseNanos;
   }
 
-  /** See {@link Delays#probeGapNanos}. */
-  public long probeGapNanos() {
-    return Delays.probeGapNanos(leaseNanos);
-  }
-
   public ListeningClock listening() {
     return listening;
   }

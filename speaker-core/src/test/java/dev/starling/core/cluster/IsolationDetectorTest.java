@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Effect;
 import dev.starling.core.LinkState;
 import dev.starling.core.step.links.Uplinks;
-import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ class IsolationDetectorTest {
   private static final Effect ASK = new Effect.AskWitness("eth0");
   private static final Effect HAIL = new Effect.Hail();
 
-  private final IsolationDetector isolation = new IsolationDetector(Delays.PROBE_GAP_NANOS);
+  private final IsolationDetector isolation = new IsolationDetector();
 
   @ParameterizedTest
   @CsvSource({

@@ -3,6 +3,7 @@ package dev.starling.speaker.serve.log;
 import dev.starling.core.FlightRecord;
 import dev.starling.core.Note;
 import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.step.time.Durations;
 import dev.starling.election.Plural;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,6 +67,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.DrainFinished finished -> drainFinished(finished);
       case Note.StallBegan began -> stallBegan(began);
       case Note.StallEnded ended -> stallEnded(ended);
+      case Note.GivenBack given -> givenBack(given);
       case Note.ConnectionDrainBegan began -> connectionDrainBegan(began);
       case Note.ConnectionDrainEnded ended -> connectionDrainEnded(ended);
 
@@ -254,6 +256,29 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + after(ended.millis())
                 + ": "
                 + ended.outcome());
+  }
+
+  private static NoteLine givenBack(Note.GivenBack given) {
+    // Meaning (failover): With short timers, this node found the named owner's host silent and
+    // announced its IPs. That host is alive, so the IPs have returned to it. Connections may have
+    // broken unless the service keeps them. For the given time, a failover from that owner has the
+    // default speed.
+    // Remedy: If that recurs, raise `detection.timeout`. See [short
+    // timers](../guides/fast-failover.md).
+    return new Draft("given-back", Level.WARN)
+        .with("node", given.node())
+        .with("ip", given.ip())
+        .with("ips", given.ips())
+        .with("millis", given.millis())
+        .with("pauseMillis", given.pauseMillis())
+        .says(
+            "gave "
+                + firstOf(given.ip(), given.ips())
+                + " back to "
+                + given.node()
+                + after(given.millis())
+                + ": its host was only briefly out of reach; the short timers pause for "
+                + Durations.text(given.pauseMillis()));
   }
 
   private static NoteLine dampingBegan(Note.DampingBegan began) {

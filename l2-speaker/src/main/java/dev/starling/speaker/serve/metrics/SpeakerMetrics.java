@@ -80,6 +80,7 @@ public final class SpeakerMetrics {
       case Note.BadMessage bad -> counters.add(Metrics.BAD_MESSAGES, 1);
       case Note.UnknownMember unknown -> {}
       case Note.TakenOver taken -> {}
+      case Note.GivenBack _ -> {}
       case Note.AnsweredElsewhere answered -> {}
       case Note.DrainFinished finished -> {}
       case Note.ConnectionDrainBegan _ -> ConnectionMetrics.began(counters);

@@ -32,6 +32,7 @@ class NoteLineTest {
       WARN unknown-member: member n9 is not an expected speaker; it will own nothing
       INFO claimed: claimed 10.0.0.80 (web) from n2: death
       INFO released: released 10.0.0.81 (mail) to n3
+      WARN given-back: gave 10.0.0.80 back to n2 after 20 ms: its host was only briefly out of reach; the short timers pause for 10s
       INFO failover: failover from n2 to n1, death: 2 IPs in 212.4 ms (counted from the last sign of life of n2)
       WARN failed-in-place: this node cannot serve web, but keeps the IPs, because \
       no other node is fitter

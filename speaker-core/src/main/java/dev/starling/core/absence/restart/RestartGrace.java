@@ -21,7 +21,6 @@ import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.hosts.WatchedHost;
-import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -109,7 +108,7 @@ public final class RestartGrace implements Part, FieldSource {
     resumption = new Resumption(step, self, table, placement);
     waits = new StartWaits(step, self, peers, placement, own, resumption);
     absent = new AbsentNodes(members, nodes, peers, table, step.crashHints());
-    missLimit = WatchedHost.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
+    missLimit = WatchedHost.missesWithin(step.leaseNanos());
   }
 
   @Override

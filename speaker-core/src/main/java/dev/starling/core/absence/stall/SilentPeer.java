@@ -90,12 +90,9 @@ final class SilentPeer {
   }
 
   /** Begins to probe its kernel. Without a known MAC address its links would only seem silent. */
-  void probe(DescribedHost host, long gapNanos) {
+  void probe(DescribedHost host) {
     if (!host.macs().isEmpty()) {
-      host.addresses()
-          .forEach(
-              (link, ip) ->
-                  watched.put(link, WatchedHost.inGrace(link, ip, host.macs(), gapNanos)));
+      watched.putAll(host.probes(WatchedHost.IN_GRACE));
     }
   }
 

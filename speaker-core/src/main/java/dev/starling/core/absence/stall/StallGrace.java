@@ -139,7 +139,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
   }
 
   private int missLimit() {
-    return WatchedHost.missesWithin(step.leaseNanos(), step.probeGapNanos());
+    return WatchedHost.missesWithin(step.leaseNanos());
   }
 
   public StallStatus stalls() {
@@ -248,7 +248,7 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
       Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
       host = new DescribedHost(peer.node, macs, linkChecks.addressesOf(peer.node));
     }
-    peer.probe(host, step.probeGapNanos());
+    peer.probe(host);
     return peer;
   }
 

@@ -233,9 +233,9 @@ public final class HostAddresses implements RoutinePart {
     unforwarded = awaitingRules;
     if (next.election() != assignment.election()) {
       SortedSet<ServiceIp> owned = new TreeSet<>(managed.keySet());
-      owned.removeIf(ip -> !next.owned().containsKey(ip));
+      owned.removeIf(ip -> !next.served().containsKey(ip));
       gate.retain(owned);
-      owned.removeIf(ip -> assignment.owned().containsKey(ip) || isAnswered(ip));
+      owned.removeIf(ip -> assignment.served().containsKey(ip) || isAnswered(ip));
       gate.claim(owned);
       assignment = next;
       stale = true;
@@ -275,7 +275,7 @@ public final class HostAddresses implements RoutinePart {
     stale = false;
     updatedInLapse = !step.hasLease();
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
-    served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
+    served.removeIf(ip -> !assignment.served().containsKey(ip) && !isAnswered(ip));
     FeatureValues beside = updateCompanions(served, nowNanos);
     Set<ServiceIp> routed = routed();
     served.addAll(routed);
@@ -358,7 +358,7 @@ public final class HostAddresses implements RoutinePart {
 
   private Set<ServiceIp> ownedOnCards() {
     return cards.keySet().stream()
-        .filter(ip -> step.hasLease() && assignment.owned().containsKey(ip))
+        .filter(ip -> step.hasLease() && assignment.served().containsKey(ip))
         .collect(Collectors.toSet());
   }
 

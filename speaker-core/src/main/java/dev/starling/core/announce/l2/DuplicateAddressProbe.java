@@ -105,7 +105,6 @@ public final class DuplicateAddressProbe {
 
   private final SplittableRandom jitter;
   private final ListeningClock clock;
-  private final long gapNanos;
   private final PauseDetector pauses = new PauseDetector();
   private final LargeOwners largeOwners = new LargeOwners();
   private long batchEndNanos = NEVER;
@@ -126,10 +125,8 @@ public final class DuplicateAddressProbe {
    * Creates an idle probe.
    *
    * @param seed of the jitter, which must differ between speakers
-   * @param gapNanos between the probes of one round
    */
-  public DuplicateAddressProbe(long seed, ListeningClock clock, long gapNanos) {
-    this.gapNanos = gapNanos;
+  public DuplicateAddressProbe(long seed, ListeningClock clock) {
     this.clock = clock;
     jitter = new SplittableRandom(seed);
   }
@@ -396,7 +393,7 @@ public final class DuplicateAddressProbe {
       DuplicateProbeState check = scheduled.removeFirst();
       if (check.probes == 0) {
         enqueue(check);
-      } else if (nowNanos - check.firstNanos >= PROBES * gapNanos) {
+      } else if (nowNanos - check.firstNanos >= PROBES * Delays.PROBE_GAP_NANOS) {
         unanswered(check, nowNanos);
       } else {
         repeat(check, nowNanos);
@@ -426,7 +423,7 @@ public final class DuplicateAddressProbe {
         check.probes = 1;
         check.firstNanos = nowNanos;
         check.gaps = clock.gaps();
-        at(check, nowNanos + gapNanos);
+        at(check, nowNanos + Delays.PROBE_GAP_NANOS);
         probes.add(ip);
       } else {
         break;
@@ -447,11 +444,11 @@ public final class DuplicateAddressProbe {
       repeated.add(check.ip);
     }
     check.probes++;
-    at(check, check.firstNanos + Math.min(check.probes, PROBES) * gapNanos);
+    at(check, check.firstNanos + Math.min(check.probes, PROBES) * Delays.PROBE_GAP_NANOS);
   }
 
   private void unanswered(DuplicateProbeState check, long nowNanos) {
-    boolean tooLate = nowNanos - check.firstNanos > PROBES * gapNanos + LATE_NANOS;
+    boolean tooLate = nowNanos - check.firstNanos > PROBES * Delays.PROBE_GAP_NANOS + LATE_NANOS;
     check.probes = 0;
     if ((tooLate || check.gaps != clock.gaps()) && check.lateRounds < LATE_ROUNDS_MAX) {
       check.lateRounds++;

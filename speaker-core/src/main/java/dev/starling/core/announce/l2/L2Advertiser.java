@@ -112,8 +112,13 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     announcer = new Announcer(seed);
     deference = new Deference(members, nodes);
     conflicts = new AddressConflicts(node, this::isClusterMac);
-    probe = new DuplicateAddressProbe(seed, listening, step.probeGapNanos());
+    probe = new DuplicateAddressProbe(seed, listening);
     segment = new SegmentCheck(step, links, configuration, probe, deference);
+  }
+
+  /** Announces all IPs again, because the clients have followed another host. */
+  public void announceAgain(long nowNanos) {
+    announcer.announceAgain(nowNanos);
   }
 
   /** Returns the claim rules of layer 2, with the probes that they need. */
@@ -174,7 +179,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
         Event.ForeignClaim.class,
         (it, now, out) -> {
           foreignClaim(it, now, out);
-          boolean owned = assignment.owned().containsKey(it.ip());
+          boolean owned = assignment.served().containsKey(it.ip());
           disputedInLapse |= owned && !step.hasLease();
           return owned;
         });
@@ -206,7 +211,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
 
   /** Returns whether the reply is for an IP of this node, which another machine may use too. */
   private boolean probeAnswered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
-    boolean owned = assignment.owned().containsKey(reply.target());
+    boolean owned = assignment.served().containsKey(reply.target());
     if (owned) {
       var claim =
           new Event.ForeignClaim(reply.target(), reply.link(), reply.mac().toString(), true);
@@ -304,7 +309,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     }
     // During a drain, do not defend the IP: the claim comes from its next owner.
     if (draining) {
-      if (byMember && assignment.owned().containsKey(claim.ip())) {
+      if (byMember && assignment.served().containsKey(claim.ip())) {
         handover.claimed(claim.ip());
       }
       return;
@@ -488,7 +493,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
       BiFunction<ServiceIp, ServicePlan, SortedSet<String>> linksOf) {
     SortedMap<ServiceIp, SortedSet<String>> owned = new TreeMap<>();
     assignment
-        .owned()
+        .served()
         .forEach(
             (ip, service) ->
                 owned.put(

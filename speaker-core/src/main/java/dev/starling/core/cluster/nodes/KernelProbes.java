@@ -6,7 +6,6 @@ import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.hosts.ProbeOrder;
 import dev.starling.core.step.hosts.ProbeTarget;
 import dev.starling.core.step.hosts.WatchedHost;
-import dev.starling.core.step.time.Delays;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,13 +52,12 @@ public final class KernelProbes {
    */
   public void use(Departure host, Set<String> names, boolean routed) {
     links.keySet().retainAll(names);
-    host.addresses()
+    new DescribedHost(host.node(), host.macs(), host.addresses())
+        .probes(WatchedHost.IN_GRACE)
         .forEach(
-            (link, target) -> {
-              if (names.contains(link) && !links.containsKey(link)) {
-                var watched =
-                    WatchedHost.inGrace(link, target, host.macs(), Delays.PROBE_GAP_NANOS);
-                links.put(link, new OnLink(watched, new DeadHostCheck()));
+            (link, watched) -> {
+              if (names.contains(link)) {
+                links.putIfAbsent(link, new OnLink(watched, new DeadHostCheck()));
               }
             });
     if (!names.isEmpty() || !routed) {

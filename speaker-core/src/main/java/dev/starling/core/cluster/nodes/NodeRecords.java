@@ -95,6 +95,9 @@ public final class NodeRecords implements Part {
 
   @Override
   public void subscribe(Subscriptions on) {
+    // The hosts' addresses are those on this node's own links.
+    on.change(Event.LinkAddressed.class, (_, _, _) -> membersRevision = -1);
+    on.change(Event.LinkSeen.class, (_, _, _) -> membersRevision = -1);
     on.report(Event.StallChanged.class, (it, now, _) -> stallChanged(it.stall(), now));
     on.change(Event.PortClosed.class, (it, _, _) -> speaker(it.member()).endSilence());
     on.change(Event.Suspected.class, (it, _, _) -> suspected(it.member()));

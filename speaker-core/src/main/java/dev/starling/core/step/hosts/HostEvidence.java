@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  *
  * <ul>
  *   <li>{@code StallGrace} and {@code RestartGrace} let an IP move within the failure timeout.
+ *   <li>{@code EarlyClaims} lets an IP move within a short timeout, and gives it back if need be.
  *   <li>{@code HostSilence} has connections reset, and waits 2 s.
  *   <li>{@code PrimaryHostProbe} lets a standby be promoted, and waits {@code takeoverDelay}.
  * </ul>

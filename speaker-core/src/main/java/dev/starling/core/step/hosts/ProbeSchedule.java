@@ -31,12 +31,28 @@ public final class ProbeSchedule {
   /** If any card of a silent host may answer, each fifth probe looks for a new MAC address. */
   private static final int BROADCAST_EVERY = 5;
 
+  /** After its first miss, a standing order repeats so many probes, in case frames get lost. */
+  private static final int REPEATED_PROBES = 16;
+
+  private static final int COPIES = 3;
+
+  /** A standing order slows down after so many misses, and until it knows the MAC address. */
+  private static final int FAST_MISSES_MAX = 500;
+
+  private static final long SLOW_NANOS = 1_000_000_000L;
+
+  /**
+   * A standing order still reports one of so many replies, in case a busy queue has dropped one.
+   */
+  private static final int REPORT_EVERY = 512;
+
   /**
    * A probe to send.
    *
    * @param to the destination of its ARP request or solicitation; null for a broadcast
+   * @param copies how often it is sent
    */
-  public record Probe(long id, ProbeTarget target, @Nullable MacAddress to) {}
+  public record Probe(long id, ProbeTarget target, @Nullable MacAddress to, int copies) {}
 
   private final Map<Long, Series> series = new LinkedHashMap<>();
 
@@ -46,13 +62,15 @@ public final class ProbeSchedule {
     orders.forEach(order -> series.computeIfAbsent(order.id(), _ -> new Series(order, nowNanos)));
   }
 
-  /** Takes an ARP reply or a neighbour advertisement. */
+  /** Takes an ARP reply or a neighbour advertisement. An open broadcast explains it first. */
   public void replied(String link, ServiceIp ip, MacAddress mac) {
+    boolean toBroadcast = false;
     for (Series each : series.values()) {
-      if (each.order.target() instanceof ProbeTarget.OnLink on
-          && on.link().equals(link)
-          && on.ip().equals(ip)) {
-        each.replied(on, mac);
+      toBroadcast |= each.isWaiting() && !each.unicast && each.replied(link, ip, mac);
+    }
+    for (Series each : series.values()) {
+      if (!toBroadcast && each.unicast) {
+        each.replied(link, ip, mac);
       }
     }
   }
@@ -82,8 +100,10 @@ public final class ProbeSchedule {
     List<Probe> probes = new ArrayList<>();
     for (Series each : series.values()) {
       if (!each.isWaiting() && Instants.hasCome(each.dueNanos, nowNanos)) {
-        each.dueNanos = nowNanos + each.order.pace().restNanos();
-        probes.add(new Probe(each.order.id(), each.order.target(), each.destination()));
+        ProbeOrder.Pace pace = each.order.pace();
+        each.dueNanos = nowNanos + (pace.standing() ? SLOW_NANOS : pace.restNanos());
+        probes.add(
+            new Probe(each.order.id(), each.order.target(), each.destination(), each.copies()));
       }
     }
     return probes;
@@ -113,6 +133,7 @@ public final class ProbeSchedule {
     final ProbeOrder order;
     @Nullable MacAddress mac;
     long replies;
+    long repliesInARow;
     long misses;
 
     /** When the next probe is due, or the next look for the reply to one that has left. */
@@ -135,6 +156,19 @@ public final class ProbeSchedule {
       return sentNanos != Instants.NEVER;
     }
 
+    /** Whether one wake-up in each interval reads the reply and sends the next probe. */
+    boolean isInStep() {
+      return order.pace().standing() && mac != null && misses < FAST_MISSES_MAX;
+    }
+
+    long waitNanos() {
+      return order.pace().standing() && !isInStep() ? SLOW_NANOS : order.pace().waitNanos();
+    }
+
+    int copies() {
+      return isInStep() && misses > 0 && misses <= REPEATED_PROBES ? COPIES : 1;
+    }
+
     @Nullable MacAddress destination() {
       boolean searches =
           order.target() instanceof ProbeTarget.OnLink on
@@ -143,9 +177,15 @@ public final class ProbeSchedule {
       return searches ? null : mac;
     }
 
-    void replied(ProbeTarget.OnLink on, MacAddress from) {
-      if (!isWaiting() || foundMac || !from.isUnicast()) {
-        return;
+    /** Returns whether the reply has shown a new MAC address. */
+    boolean replied(String link, ServiceIp ip, MacAddress from) {
+      if (!(order.target() instanceof ProbeTarget.OnLink on)
+          || !on.link().equals(link)
+          || !on.ip().equals(ip)
+          || !isWaiting()
+          || foundMac
+          || !from.isUnicast()) {
+        return false;
       }
       Set<MacAddress> cards = on.macs();
       if (from.equals(mac)) {
@@ -156,30 +196,35 @@ public final class ProbeSchedule {
         heard = true;
         foundMac = !unicast;
       }
+      return foundMac;
     }
 
-    /** Returns whether a probe has ended. A unicast follows the reply to a broadcast at once. */
+    /**
+     * Returns whether a probe has ended with news. A unicast follows a broadcast's reply at once.
+     */
     boolean judge(long nowNanos) {
       if (!isWaiting()) {
         return false;
       }
-      if (!heard && nowNanos - sentNanos < order.pace().waitNanos()) {
+      if (!heard && nowNanos - sentNanos < waitNanos()) {
         dueNanos = Instants.hasCome(dueNanos, nowNanos) ? nextLookNanos(nowNanos) : dueNanos;
         return false;
       }
+      boolean routine = isInStep() && heard && repliesInARow % REPORT_EVERY > 1;
+      repliesInARow = heard ? repliesInARow + 1 : 0;
       replies += heard ? 1 : 0;
       misses = heard ? 0 : misses + 1;
       dueNanos = nowNanos + (heard && !foundMac ? order.pace().restNanos() : 0);
       sentNanos = Instants.NEVER;
       heard = false;
       foundMac = false;
-      return true;
+      return !routine;
     }
 
     long nextLookNanos(long nowNanos) {
-      long endNanos = sentNanos + order.pace().waitNanos();
+      long endNanos = sentNanos + waitNanos();
       long lookNanos = nowNanos + Math.max(FIRST_LOOK_NANOS, nowNanos - sentNanos);
-      return misses == 0 ? Instants.earlier(lookNanos, endNanos) : endNanos;
+      return misses == 0 && !isInStep() ? Instants.earlier(lookNanos, endNanos) : endNanos;
     }
   }
 }

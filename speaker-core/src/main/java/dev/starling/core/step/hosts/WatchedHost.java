@@ -2,9 +2,7 @@ package dev.starling.core.step.hosts;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.step.time.Delays;
-import dev.starling.election.ServiceIp;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * speaker is no silence of the host.
  */
 public final class WatchedHost {
-  /** A shorter silence may be a busy host or a burst of lost frames. */
-  private static final long SILENCE_MIN_NANOS = 4 * Delays.PROBE_GAP_NANOS;
+  /** The pace for a host in a grace, whose death must be noticed within the timeout. */
+  public static final ProbeOrder.Pace IN_GRACE =
+      new ProbeOrder.Pace(Delays.PROBE_GAP_NANOS, 2 * Delays.PROBE_GAP_NANOS);
 
   final ProbeTarget target;
   final ProbeOrder.Pace pace;
@@ -28,18 +27,10 @@ public final class WatchedHost {
     this.pace = pace;
   }
 
-  /** Returns a watch over a host in a grace, whose death must be noticed within the timeout. */
-  public static WatchedHost inGrace(
-      String link, ServiceIp ip, Set<MacAddress> macs, long gapNanos) {
-    return new WatchedHost(
-        new ProbeTarget.OnLink(link, ip, macs, ProbeTarget.Proof.SAME_CARD),
-        new ProbeOrder.Pace(gapNanos, 2 * gapNanos));
-  }
-
-  /** Returns how many misses of a host {@link #inGrace} mean that it is dead. */
-  public static int missesWithin(long timeoutNanos, long gapNanos) {
+  /** Returns how many misses of a host {@link #IN_GRACE} mean that it is dead. */
+  public static int missesWithin(long timeoutNanos) {
     // A third of the timeout is left for the wait until the first probe and for the claim.
-    return Math.clamp(Math.max(timeoutNanos * 2 / 3, SILENCE_MIN_NANOS) / gapNanos, 1, 1_000);
+    return Math.clamp(timeoutNanos * 2 / 3 / IN_GRACE.waitNanos(), 1, 1_000);
   }
 
   /** Takes the results of an event, which has none for this host if {@code next} is null. */
@@ -63,6 +54,11 @@ public final class WatchedHost {
   /** Whether that reply has shown a new MAC address. It may be a switch's, to a broadcast. */
   public boolean hasJustFoundMac() {
     return justFoundMac;
+  }
+
+  /** Whether the host itself has replied. The first reply, to a broadcast, may be a switch's. */
+  public boolean hasAnsweredUnicast() {
+    return last.replies() > 1;
   }
 
   /** Whether the last probe that has ended had a reply. */

@@ -1,5 +1,6 @@
 package dev.starling.core.step.links;
 
+import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
 import java.net.InetAddress;
 import java.util.List;
@@ -70,6 +71,14 @@ public record LinkPolicy(
         Map.of(),
         Set.of(),
         Set.of());
+  }
+
+  /**
+   * Whether the service may be claimed on weak evidence. A unique IP needs a quorum, and no probe
+   * would reveal a second primary or a second route.
+   */
+  public boolean toleratesTwoOwners(ServicePlan service) {
+    return !service.unique() && !service.isRouted() && !withOnClaim.contains(service.name());
   }
 
   /** The interfaces that a service uses if it names none. */

@@ -361,6 +361,12 @@ public enum ProblemCode implements ProblemKind {
    */
   QUORUM_FORCED(Topic.SPEAKER, Severity.WARNING),
   /**
+   * With [short timers](../guides/fast-failover.md), this node has claimed the IPs of a living
+   * peer, and has given them back. For a while, a failover from that peer has the default speed. If
+   * that recurs, raise `detection.timeout`.
+   */
+  TIMERS_TOO_SHORT(Topic.SPEAKER, Severity.WARNING),
+  /**
    * A service names an interface that this host does not have, so the host cannot own its IPs.
    * Correct `interfaces`, or leave the host out with `nodes`.
    */

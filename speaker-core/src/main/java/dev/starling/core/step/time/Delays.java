@@ -56,15 +56,10 @@ public final class Delays {
   /** A stopped host must keep its rules this long after its speaker has left the group. */
   public static final long AFTER_STOP_NANOS = 5 * SKEW_NANOS / 2;
 
-  /** The gap between two probes of a host or an IP, unless the timeout is short. */
+  /** The gap between two probes of a host or an IP. */
   public static final long PROBE_GAP_NANOS = 10_000_000L;
 
   private Delays() {}
-
-  /** Two probes of a silent peer's host fit between its late heartbeat and its timeout. */
-  public static long probeGapNanos(long timeoutNanos) {
-    return Math.clamp(timeoutNanos / 5, PROBE_GAP_NANOS / 10, PROBE_GAP_NANOS);
-  }
 
   /** A member that is slow to settle keeps its IPs as long as a stalled one does. */
   public static long resettleNanos(long stallGraceNanos) {

@@ -66,6 +66,9 @@ public final class FieldCodec {
   /** The field with a member's roles, terms and votes for the services that have a primary. */
   public static final int PRIMARIES = 31;
 
+  /** The field of a member with short timers, with the early claims that it has given back. */
+  public static final int EARLY_CLAIMS = 32;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -6,7 +6,10 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.PeerMessage.Applied;
 import dev.starling.core.PeerMessage.Described;
 import dev.starling.core.PeerMessage.Extended;
+import dev.starling.core.PeerMessage.OfEarlyClaim;
 import dev.starling.core.PeerMessage.Relayed;
+import dev.starling.core.PeerMessage.SilenceConfirmed;
+import dev.starling.core.PeerMessage.SilenceQuestion;
 import dev.starling.core.step.links.Impairments;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
@@ -49,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Kind 4, {@link Extended}: the number of fields (1 byte), each field in order as type (1 byte),
  * length (2 bytes) and value, and then a whole message of kind 1.
+ *
+ * <p>Kinds 5 and 6, {@link SilenceQuestion} and {@link SilenceConfirmed}: the number, and the
+ * owner's node and incarnation (8 bytes each).
  *
  * <p>Every release rejects a description with an unknown flag or further bytes. Two lists of a
  * description therefore carry more than they were made for, and only this class knows how:
@@ -102,6 +108,13 @@ public final class PeerMessageCodec {
       case Applied(long sequence) -> {
         byte[] bytes = new byte[10];
         header(bytes, 2, sequence);
+        yield bytes;
+      }
+      case OfEarlyClaim it -> {
+        byte[] bytes = new byte[26];
+        header(bytes, it instanceof SilenceQuestion ? 5 : 6, it.number())
+            .putLong(it.owner().node())
+            .putLong(it.owner().incarnation());
         yield bytes;
       }
       case Described described -> encode(described);
@@ -195,8 +208,14 @@ public final class PeerMessageCodec {
     return switch (bytes[1]) {
       case 1 -> described(sequence, in);
       case 2 -> in.hasRemaining() ? null : new Applied(sequence);
+      case 5, 6 -> in.remaining() == 16 ? ofEarlyClaim(bytes[1], sequence, in) : null;
       default -> null;
     };
+  }
+
+  private static OfEarlyClaim ofEarlyClaim(int kind, long number, ByteBuffer in) {
+    var owner = new MemberId(in.getLong(), in.getLong());
+    return kind == 5 ? new SilenceQuestion(number, owner) : new SilenceConfirmed(number, owner);
   }
 
   private static @Nullable Extended extended(ByteBuffer in) {

@@ -24,8 +24,7 @@ class DuplicateAddressProbeTest {
   private static final boolean LOWER = true;
 
   private final ListeningClock clock = new ListeningClock();
-  private final DuplicateAddressProbe wire =
-      new DuplicateAddressProbe(1, clock, Delays.PROBE_GAP_NANOS);
+  private final DuplicateAddressProbe wire = new DuplicateAddressProbe(1, clock);
   private final List<ServiceIp> asked = new ArrayList<>();
   private long nowNanos = -20 * MILLI_NANOS;
 
@@ -164,8 +163,7 @@ class DuplicateAddressProbeTest {
   void twoThatHaveHeardEachOtherDoNotAskInStepForEver() {
     long[] waited = new long[2];
     for (int seed = 0; seed < 2; seed++) {
-      DuplicateAddressProbe one =
-          new DuplicateAddressProbe(seed, new ListeningClock(), Delays.PROBE_GAP_NANOS);
+      DuplicateAddressProbe one = new DuplicateAddressProbe(seed, new ListeningClock());
       one.begin();
       one.requestClaim(IP, Previous.OWN, true, 0);
       one.end();

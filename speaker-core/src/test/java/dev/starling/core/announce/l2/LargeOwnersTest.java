@@ -4,7 +4,6 @@ import static dev.starling.core.Cast.MILLI_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.ownership.ClaimRequest.Previous;
-import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.ListeningClock;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -17,8 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A cut-off speaker probes for many IPs of one owner. */
 class LargeOwnersTest {
   private final ListeningClock clock = new ListeningClock();
-  private final DuplicateAddressProbe probe =
-      new DuplicateAddressProbe(1, clock, Delays.PROBE_GAP_NANOS);
+  private final DuplicateAddressProbe probe = new DuplicateAddressProbe(1, clock);
   private final List<ServiceIp> ips = new ArrayList<>();
   private long nowNanos;
   private boolean backlog;

@@ -10,6 +10,7 @@ import dev.starling.core.step.OwnLinks;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.hosts.HostEvidence;
 import dev.starling.core.step.hosts.ProbeTally;
+import dev.starling.core.step.hosts.ProbeTarget;
 import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;
@@ -52,7 +53,10 @@ class DeadHostCheckTest {
     links.addressed(new Event.LinkAddressed("eth0", List.of(), witnesses));
     var evidence = new Witnesses(links, _ -> !witnesses.isEmpty());
     var check = new DeadHostCheck();
-    var host = WatchedHost.inGrace("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS);
+    var host =
+        new WatchedHost(
+            new ProbeTarget.OnLink("eth0", HOST, Set.of(MAC), ProbeTarget.Proof.SAME_CARD),
+            WatchedHost.IN_GRACE);
     var hosts = new HostEvidence();
     hosts.newReader().follow(List.of(host), _ -> {});
     for (int probes = 0; probes < 200; probes++) {

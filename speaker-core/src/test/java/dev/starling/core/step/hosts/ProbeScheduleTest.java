@@ -58,7 +58,7 @@ class ProbeScheduleTest {
 
     known.order(List.of(new ProbeOrder(1, target, new ProbeOrder.Pace(10, 10), mac)), 0);
 
-    assertThat(known.due(0)).containsExactly(new ProbeSchedule.Probe(1, target, mac));
+    assertThat(known.due(0)).containsExactly(new ProbeSchedule.Probe(1, target, mac, 1));
   }
 
   @Test
@@ -67,6 +67,28 @@ class ProbeScheduleTest {
     run(50, _ -> CARD);
     assertThat(sentMillis).containsExactly(0L, 1L, 22L, 43L);
     assertThat(last).isEqualTo(new ProbeTally(CARD, 4, 0));
+  }
+
+  private void orderStanding() {
+    var target = new ProbeTarget.OnLink("eth0", HOST, null, ProbeTarget.Proof.SAME_CARD);
+    schedule.order(List.of(new ProbeOrder(1, target, ProbeOrder.Pace.standing(2 * MS), CARD)), now);
+  }
+
+  @Test
+  void aStandingOrderReportsAMissAtOnceButNotEachReply() {
+    orderStanding();
+    run(100, _ -> CARD);
+    assertThat(sentMillis).hasSize(51);
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 2, 0));
+    run(4, _ -> null);
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 51, 1));
+  }
+
+  @Test
+  void aStandingOrderSlowsDownForAHostThatStaysSilent() {
+    orderStanding();
+    run(11_000, _ -> null);
+    assertThat(sentMillis).filteredOn(it -> it > 1_000).hasSizeLessThan(25);
   }
 
   @Test

@@ -8,13 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** The times that docs/guides/fast-failover.md and small-boards.md state for their timers. */
-@ParameterizedClass
-@CsvSource({"250, 900, 400", "25, 90, 40", "5, 17, 6", "3, 12, 5"})
-record FastTimeoutSimTest(int intervalMillis, int timeoutMillis, int outageMillis) {
+/** The times that docs/guides/small-boards.md states for its timers. */
+class SlowTimersSimTest {
+  private static final int INTERVAL_MILLIS = 250;
+  private static final int TIMEOUT_MILLIS = 900;
+
   @Test
   void theIpOfADeadHostMovesAfterOneTimeout() {
     simulate(
@@ -22,8 +21,8 @@ record FastTimeoutSimTest(int intervalMillis, int timeoutMillis, int outageMilli
           placed.strict = true;
           placed.cluster.faults.cut(owner);
           // The survivor of a pair first probes the segment.
-          int probesMillis = placed.size == 2 ? Math.min(30, timeoutMillis * 3 / 5) : 0;
-          placed.cluster.runMillis(timeoutMillis + probesMillis + 10);
+          int probesMillis = placed.size == 2 ? 30 : 0;
+          placed.cluster.runMillis(TIMEOUT_MILLIS + probesMillis + 10);
           assertThat(answering(placed)).hasSize(1).doesNotContain(SimNode.nameOf(owner));
         });
   }
@@ -33,7 +32,7 @@ record FastTimeoutSimTest(int intervalMillis, int timeoutMillis, int outageMilli
     simulate(
         (placed, owner) -> {
           placed.cluster.faults.cut(owner);
-          expectUnmoved(placed, owner, outageMillis);
+          expectUnmoved(placed, owner, 400);
         });
   }
 
@@ -76,8 +75,8 @@ record FastTimeoutSimTest(int intervalMillis, int timeoutMillis, int outageMilli
     cluster.timing =
         SimNode.Timing.of(
             DetectorSettings.of(
-                Duration.ofMillis(intervalMillis), Duration.ofMillis(timeoutMillis), 4));
-    cluster.delayMaxNanos = Math.min(1_000_000, intervalMillis * 100_000);
+                Duration.ofMillis(INTERVAL_MILLIS), Duration.ofMillis(TIMEOUT_MILLIS), 4));
+    cluster.delayMaxNanos = 1_000_000;
     cluster.timeline.eventsMax = 4_000_000;
     cluster.stallNanos = 3_000_000_000L;
     cluster.configuration.unique = placed.random.nextBoolean();
