@@ -12,7 +12,7 @@ import dev.starling.core.step.time.ShortTimers;
 import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 
 /**
  * Answers the peers that ask whether an owner's host is silent.
@@ -31,8 +31,8 @@ final class SecondOpinions {
   private record Inquiry(
       MemberId from,
       PeerMessage.SilenceQuestion question,
-      SortedMap<String, WatchedHost> owner,
-      SortedMap<String, WatchedHost> asker,
+      Map<String, WatchedHost> owner,
+      Map<String, WatchedHost> asker,
       long endNanos) {
     boolean isRefuted() {
       return owner.values().stream().anyMatch(WatchedHost::hasAnsweredUnicast)
