@@ -52,7 +52,7 @@ class DeferredReportsTest {
   @Test
   void theResultsOfAThousandServicesShareAStep() {
     for (int service = 0; service < 1_000; service++) {
-      var result = new Event.HealthChanged("s" + service, ServiceHealth.DEMOTED, 1, 1, MS);
+      var result = new Event.HealthChanged("s" + service, ServiceHealth.DEMOTED, 1, 1, 1);
       assertThat(reports.addHealth(result, 0, 0)).isTrue();
     }
     assertThat(reports.deadlineNanos()).isEqualTo(10 * MS);
