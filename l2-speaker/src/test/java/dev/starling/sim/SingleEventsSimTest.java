@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -88,7 +89,9 @@ class SingleEventsSimTest {
               quicken(cluster);
               cluster.shortTimers = new ShortTimers(2_000_000, 4_000_000);
             });
-    differing.entrySet().removeIf(it -> it.getValue().resembles(usual.get(it.getKey())));
+    differing
+        .entrySet()
+        .removeIf(it -> it.getValue().resembles(Objects.requireNonNull(usual.get(it.getKey()))));
 
     if (Set.of(Kind.POWER, Kind.CABLE, Kind.PORT).contains(kind)) {
       assertThat(differing.keySet()).allMatch(it -> it.contains(" n1 ") && !it.endsWith("primary"));
