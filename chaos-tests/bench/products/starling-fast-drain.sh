@@ -6,7 +6,7 @@ set -euo pipefail
 keep_ips_in_restarts
 
 title() { echo 'Starling, 4 ms, with address and drain'; }
-traits() { echo holds sensitive; }
+traits() { echo holds optional sensitive; }
 settings() { short_timers; }
 service_ips_on_loopback() { :; }
 keep_connections() { echo 'connections: {drain: 5m}'; }

@@ -63,7 +63,7 @@ final class HeadlineTable {
     StringBuilder out =
         header(
             List.of(
-                "Starling: default / fast (4 ms)",
+                "Starling: default / fast",
                 "MetalLB: default / fast (10 ms)",
                 "keepalived: default (1 s) / fastest (10 ms)"));
     for (TableRow row : rows) {

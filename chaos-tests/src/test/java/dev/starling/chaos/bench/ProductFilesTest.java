@@ -57,6 +57,7 @@ class ProductFilesTest {
             "starling-baseline",
             "starling-fast",
             "starling-fast-baseline",
+            "starling-fast-drain",
             "starling-kubernetes",
             "starling-kubernetes-baseline",
             "starling-package");
