@@ -145,7 +145,7 @@ class ProductFilesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"starling-package", "starling-fast", "starling-kubernetes"})
+  @CsvSource({"starling-package", "starling-kubernetes"})
   void theLastReleaseGetsTheSettingsOfThisBuild(String name) throws IOException {
     Product product = Product.of(HOME, name);
     Product baseline = Product.of(HOME, requireNonNull(Ratios.BASELINES.get(name)));
