@@ -62,15 +62,21 @@ public final class ProbeSchedule {
     orders.forEach(order -> series.computeIfAbsent(order.id(), _ -> new Series(order, nowNanos)));
   }
 
-  /** Takes an ARP reply or a neighbour advertisement. An open broadcast explains it first. */
+  /**
+   * Takes an ARP reply or a neighbour advertisement. A reply does not show which probe it answers,
+   * and several orders may probe one host. So each open broadcast first accounts for one reply.
+   */
   public void replied(String link, ServiceIp ip, MacAddress mac) {
     boolean toBroadcast = false;
     for (Series each : series.values()) {
-      toBroadcast |= each.isWaiting() && !each.unicast && each.replied(link, ip, mac);
+      if (!toBroadcast && each.broadcastNanos != Instants.NEVER && each.probes(link, ip)) {
+        each.broadcastNanos = Instants.NEVER;
+        toBroadcast = true;
+      }
     }
     for (Series each : series.values()) {
-      if (!toBroadcast && each.unicast) {
-        each.replied(link, ip, mac);
+      if (each.probes(link, ip) && !(toBroadcast && each.unicast)) {
+        each.replied(mac);
       }
     }
   }
@@ -115,6 +121,7 @@ public final class ProbeSchedule {
     if (each != null) {
       each.sentNanos = nowNanos;
       each.unicast = probe.to() != null;
+      each.broadcastNanos = each.unicast ? each.broadcastNanos : nowNanos;
       each.dueNanos = each.nextLookNanos(nowNanos);
     }
   }
@@ -141,6 +148,9 @@ public final class ProbeSchedule {
 
     /** When the probe left that waits for its reply; never if there is none. */
     long sentNanos = Instants.NEVER;
+
+    /** When the broadcast left to which a reply may still come; never if there is none. */
+    long broadcastNanos = Instants.NEVER;
 
     boolean unicast;
     boolean heard;
@@ -177,15 +187,18 @@ public final class ProbeSchedule {
       return searches ? null : mac;
     }
 
-    /** Returns whether the reply has shown a new MAC address. */
-    boolean replied(String link, ServiceIp ip, MacAddress from) {
+    boolean probes(String link, ServiceIp ip) {
+      return order.target() instanceof ProbeTarget.OnLink on
+          && on.link().equals(link)
+          && on.ip().equals(ip);
+    }
+
+    void replied(MacAddress from) {
       if (!(order.target() instanceof ProbeTarget.OnLink on)
-          || !on.link().equals(link)
-          || !on.ip().equals(ip)
           || !isWaiting()
           || foundMac
           || !from.isUnicast()) {
-        return false;
+        return;
       }
       Set<MacAddress> cards = on.macs();
       if (from.equals(mac)) {
@@ -196,13 +209,15 @@ public final class ProbeSchedule {
         heard = true;
         foundMac = !unicast;
       }
-      return foundMac;
     }
 
     /**
      * Returns whether a probe has ended with news. A unicast follows a broadcast's reply at once.
      */
     boolean judge(long nowNanos) {
+      if (broadcastNanos != Instants.NEVER && nowNanos - broadcastNanos >= waitNanos()) {
+        broadcastNanos = Instants.NEVER;
+      }
       if (!isWaiting()) {
         return false;
       }

@@ -69,6 +69,19 @@ class ProbeScheduleTest {
     assertThat(last).isEqualTo(new ProbeTally(CARD, 4, 0));
   }
 
+  /** A switch with ARP suppression answers only the broadcasts, which one of the orders repeats. */
+  @Test
+  void theReplyToOneOrdersBroadcastDoesNotCountForAnothersUnicast() {
+    var pace = new ProbeOrder.Pace(10 * MS, 10 * MS);
+    var unicasts = new ProbeTarget.OnLink("eth0", HOST, null, ProbeTarget.Proof.SAME_CARD);
+    var searches = new ProbeTarget.OnLink("eth0", HOST, null, ProbeTarget.Proof.ANY_CARD);
+    schedule.order(
+        List.of(new ProbeOrder(1, unicasts, pace, CARD), new ProbeOrder(2, searches, pace, CARD)),
+        now);
+    run(200, to -> to == null ? CARD : null);
+    assertThat(last).isEqualTo(new ProbeTally(CARD, 0, 20));
+  }
+
   private void orderStanding() {
     var target = new ProbeTarget.OnLink("eth0", HOST, null, ProbeTarget.Proof.SAME_CARD);
     schedule.order(List.of(new ProbeOrder(1, target, ProbeOrder.Pace.standing(2 * MS), CARD)), now);
