@@ -90,7 +90,6 @@ class OutageSimTest {
           cluster.pause(next, 800);
           for (int millis = 0; millis < 2_000; millis += 10) {
             cluster.runMillis(10);
-            assertThat(millis < 800 && deaf.answers(run.ip, cluster.nowNanos())).isFalse();
             assertThat(String.valueOf(deaf.holds(run.ip, cluster.nowNanos())))
                 .isNotEqualTo(cluster.segment.macOf(run.owner));
           }

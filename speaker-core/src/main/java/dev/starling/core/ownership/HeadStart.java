@@ -10,14 +10,12 @@ import dev.starling.core.cluster.QuorumTracker;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.cluster.nodes.SpeakerRecord;
 import dev.starling.core.cluster.nodes.SpeakerRecord.Contact;
-import dev.starling.core.cluster.nodes.SpeakerRecord.State;
 import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.ownership.ledger.Reservation.Reason;
 import dev.starling.core.ownership.ledger.Tenures;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
-import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
@@ -102,7 +100,6 @@ public final class HeadStart implements ElectionPart, FieldSource {
   /** Records a view, which the member table has installed already. */
   private void viewInstalled(View view, long nowNanos) {
     boolean quorum = quorums.isQuorum(view);
-    forgetUnclaimed(step.viewChange(), nowNanos);
     reserveForLeavers(view, quorum, nowNanos);
     List<MemberId> before = members.previous().members();
     Set<String> present = Set.copyOf(members.names(view.members()));
@@ -111,9 +108,6 @@ public final class HeadStart implements ElectionPart, FieldSource {
     view.subgroups().stream()
         .filter(group -> group.stream().anyMatch(members::isSelf))
         .forEach(ownGroup::addAll);
-    if (!quorum) {
-      before.forEach(member -> nodes.of(member).leftWithoutQuorum());
-    }
     view.subgroups().stream()
         .flatMap(List::stream)
         .filter(it -> !present.contains(members.nameOf(it)))
@@ -123,32 +117,6 @@ public final class HeadStart implements ElectionPart, FieldSource {
     for (MemberId member : members.others()) {
       boolean joins = !before.contains(member);
       nodes.speaker(member).viewInstalled(view.isMerge(), joins, ownGroup.contains(member));
-      if (joins) {
-        tenures.apply(new Evidence.Joined(members.nameOf(member), nowNanos));
-      }
-    }
-  }
-
-  /** An evicted winner that never announced an IP is not its last owner. */
-  private void forgetUnclaimed(ViewChange change, long nowNanos) {
-    // The announcements of a silent member would arrive if its host answers.
-    List<String> audible =
-        nodes.namesOf(it -> it.contact() == Contact.STALLED || it.contact() == Contact.ANSWERING);
-    audible.stream()
-        .filter(peer -> change.leavers().containsKey(peer))
-        .flatMap(leaver -> table.unclaimedBy(leaver, nowNanos).stream())
-        .map(Evidence.Misjudged::new)
-        .forEach(tenures::apply);
-    if (!audible.isEmpty()) {
-      // This speaker may be deaf, and have missed a handover between its peers.
-      table
-          .owners()
-          .forEach(
-              (ip, owner) -> {
-                if (change.leavers().containsKey(owner) && table.ledger.isOvertaken(ip)) {
-                  tenures.apply(new Evidence.Misjudged(ip));
-                }
-              });
     }
   }
 
@@ -183,9 +151,9 @@ public final class HeadStart implements ElectionPart, FieldSource {
    * Keeps the IPs of the members that this view has evicted without proof that they have failed.
    *
    * <p>Suppose that n2's firewall drops all datagrams for a while. n2 finds n1 silent, and evicts
-   * it, although the fault is its own. The same holds if the creator of the view was deaf, or if no
-   * quorum saw the node fail. The script {@code late-view-of-a-deaf-standby} shows a standby that
-   * would otherwise replace a fit owner.
+   * it, although the fault is its own. The same holds if the creator of the view was deaf. The
+   * script {@code late-view-of-a-deaf-standby} shows a standby that would otherwise replace a fit
+   * owner.
    */
   private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
     for (SpeakerRecord peer : nodes.speakers()) {
@@ -199,9 +167,6 @@ public final class HeadStart implements ElectionPart, FieldSource {
                 ? new Evidence.SpeakerAlive(node, nowNanos)
                 : new Evidence.HostAlive(node, nowNanos));
       }
-    }
-    for (String node : quorum ? nodes.confirmAbsences() : List.<String>of()) {
-      tenures.apply(new Evidence.FailureUnproven(node, nowNanos));
     }
     if (nodes.speaker(view.id().creator()).mayHaveBeenDeaf(nowNanos)) {
       // The view may overtake the alerts.
@@ -297,36 +262,14 @@ public final class HeadStart implements ElectionPart, FieldSource {
     String node = members.nameOf(peer.member);
     boolean settled = members.descriptionOf(peer.member).settled();
     boolean hasFields = members.hasFields(peer.member);
-    if (peer.described(settled, hasFields, nowNanos)) {
+    if (peer.described(settled)) {
       long endNanos = nowNanos + Delays.resettleNanos(step.stallGraceNanos());
       tenures.apply(settled ? new Evidence.Settled(node) : new Evidence.Resettling(node, endNanos));
-    }
-    if (peer.state() == State.RESETTLING) {
-      tenures.apply(new Evidence.Arriving(node, arrivalEndNanos(peer)));
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
     if (peer.hasJustMerged() && settled && hasFields && !peersCutOff.of(node)) {
       tenures.apply(new Evidence.Informed(absent -> nodes.of(absent).runsOutside(nowNanos)));
     }
-  }
-
-  /**
-   * Returns until when this speaker leaves IPs to a member that has just begun to settle again.
-   *
-   * <p>After a merge, n1 may hold IPs of which n2 knows nothing, and only the fields of n1's
-   * description name them. So if no member has settled yet, n1's time begins when those fields
-   * arrive. Otherwise it begins at once, because a move from a settled or dead owner must not await
-   * them.
-   */
-  private long arrivalEndNanos(SpeakerRecord peer) {
-    if (!step.viewChange().view().isMerge()
-        || members.others().stream().anyMatch(it -> members.descriptionOf(it).settled())) {
-      return peer.resettlingNanos() + Delays.RESUME_NANOS;
-    }
-    long limitNanos = peer.resettlingNanos() + Delays.resettleNanos(step.stallGraceNanos());
-    return peer.fieldsNanos() == Instants.NEVER
-        ? limitNanos
-        : Instants.earlier(limitNanos, peer.fieldsNanos() + Delays.RESUME_NANOS);
   }
 
   /** Shows the peers whether this speaker awaits absent nodes. */

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The claim rule that leaves an IP free for a node that may return for it.
  *
- * <p>Suppose that n2 wins an IP only because its owner n1 is briefly away: n1 starts or settles
- * after a merge, or n2 itself was cut off. Other parts then make a {@link Reservation} for n1. This
- * rule decides which IPs each kind of reservation covers, and keeps this node from gaining those.
+ * <p>Suppose that n2 wins an IP only because its owner n1 is briefly away: n1 settles after a
+ * merge, or n2 itself was cut off. Other parts then make a {@link Reservation} for n1. This rule
+ * decides which IPs each kind of reservation covers, and keeps this node from gaining those.
  * Without it, the IP would move to n2 although n1 never failed, and its connections would break.
  * The rule takes no IP from a node that has it, and each reservation ends by itself. See {@code
  * LastOwnerSimTest}.
@@ -51,25 +51,20 @@ record LastOwners(Set<Reservation> reservations, Set<ServiceIp> pastHeadStart)
     String last = table.ledger.lastOwner(ip);
     boolean away = last == null || !round.facts().containsKey(last);
     boolean eligible = ranking.demand().eligibility().of(peer) != null;
-    boolean wasOwn = round.node().equals(last);
     return switch (reservation.reason()) {
       case RECONNECTED -> away && !pastHeadStart.contains(ip);
       case ABSENT -> away && (last == null || peer.equals(last));
-      // If the peer was the last owner, its grace has ended.
-      case STARTING ->
-          eligible && !peer.equals(last) && !wasOwn && table.standings().isHeldBy(peer, ip);
       case RESETTLING ->
           eligible
               && (peer.equals(last) || table.standings().isHeldBy(peer, ip))
               && ranking.precedes(peer, round.node());
-      case ARRIVING -> eligible && !wasOwn && ranking.precedes(peer, round.node());
     };
   }
 
   /* A returning peer may lack this IP in its file, and own the rest of its `together` service. */
   private boolean coversCompanion(Reservation reservation, Proposal proposal) {
     OwnerTable table = proposal.round.table();
-    return (reservation.reason() == Reason.RESETTLING || reservation.reason() == Reason.ARRIVING)
+    return reservation.reason() == Reason.RESETTLING
         && table.isRefused(proposal.ip())
         && table.standings().together(proposal.ip()).stream()
             .map(ip -> table.rankings().get(ip))

@@ -166,12 +166,13 @@ public final class ElectionReasons {
     return switch (code) {
       case "RECONNECTED" -> Reason.harmless("it was just cut off, so an absent owner may be alive");
       case "ABSENT" -> Reason.harmless(node + " has left the group, but may be alive");
-      // For 0.5 members: only they leave an IP free for these three reasons.
+      case "RESETTLING" -> Reason.harmless(node + " ranks higher, and is rejoining");
+      // For 0.5 members: only they leave an IP free for the following reasons.
       case "HIDDEN" -> Reason.harmless(node + " is outside the group, and its host answers");
       case "STALLED" -> Reason.harmless(node + " is still within its stall grace");
       case "RESTARTING" -> Reason.harmless("the speaker of " + node + " is restarting");
       case "STARTING" -> Reason.harmless(node + " held it before a restart, and is still starting");
-      case "RESETTLING", "ARRIVING" -> Reason.harmless(node + " ranks higher, and is rejoining");
+      case "ARRIVING" -> Reason.harmless(node + " ranks higher, and is rejoining");
       default -> Reason.unknown(code);
     };
   }

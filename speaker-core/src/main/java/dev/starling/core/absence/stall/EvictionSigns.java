@@ -42,14 +42,12 @@ final class EvictionSigns {
     this.silent = silent;
   }
 
-  /** Records a member's announcement, and returns whether it has taken the IP from another node. */
-  boolean announced(MemberId member, ServiceIp ip, long nowNanos) {
+  /** Records a member's announcement, if it has taken the IP from another node. */
+  void announced(MemberId member, ServiceIp ip, long nowNanos) {
     // A member that settles after a merge still announces its old IPs.
-    boolean takes = members.descriptionOf(member).settled() && isOwnedByAnother(ip, member);
-    if (takes) {
+    if (members.descriptionOf(member).settled() && isOwnedByAnother(ip, member)) {
       takeovers.put(isOwn(ip), new Takeover(member, ip, nowNanos));
     }
-    return takes;
   }
 
   /**

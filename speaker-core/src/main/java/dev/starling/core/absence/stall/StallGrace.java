@@ -26,7 +26,6 @@ import dev.starling.core.step.hosts.WatchedHost;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
-import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import java.util.List;
@@ -186,17 +185,8 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
     }
     serving.announced(claim.ip(), claim.mac());
     MemberId member = members.memberWithMac(claim.mac());
-    if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
-      stopAnswering(claim.ip());
-    }
-  }
-
-  /* If several peers are silent, this speaker may be deaf, and no view tells it of the move. */
-  private void stopAnswering(ServiceIp ip) {
-    for (SilentPeer peer : silent.values()) {
-      if (silent.size() > 1 && peer.node.equals(table.owners().get(ip)) && peer.unclaimed.add(ip)) {
-        proxies.invalidate();
-      }
+    if (member != null) {
+      eviction.announced(member, claim.ip(), nowNanos);
     }
   }
 

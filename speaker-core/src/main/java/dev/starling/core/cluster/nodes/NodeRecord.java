@@ -17,16 +17,6 @@ import org.jspecify.annotations.Nullable;
  * the records, and drops the empty ones.
  */
 public final class NodeRecord {
-  /** Why the node is outside the view. */
-  enum Absence {
-    /** It is a member, it has never been one, or a quorum has seen it leave. */
-    EXPLAINED,
-    /** It has left, and no quorum has formed since. */
-    UNCONFIRMED,
-    /** A merge has omitted it, although this side did not suspect it. */
-    LEFT_OUT
-  }
-
   final long hash;
 
   /** Null until a speaker of the node has described itself, and once the node is not expected. */
@@ -35,8 +25,11 @@ public final class NodeRecord {
   /** A new speaker may join before a view has dropped the old one. Each view drops the others. */
   final Map<MemberId, SpeakerRecord> speakers = new TreeMap<>();
 
-  /** A view in which the node is present or not expected resets this and the next. */
-  Absence absence = Absence.EXPLAINED;
+  /**
+   * Whether a merge has omitted it, although this side did not suspect it. A view in which the node
+   * is present or not expected resets this and the next.
+   */
+  boolean leftOut;
 
   long heardOutsideNanos = Instants.NEVER;
 
@@ -61,21 +54,17 @@ public final class NodeRecord {
 
   /** Whether a speaker of the node is known to run outside the view. */
   public boolean runsOutside(long nowNanos) {
-    return absence == Absence.LEFT_OUT
+    return leftOut
         || (heardOutsideNanos != Instants.NEVER
             && nowNanos - heardOutsideNanos < Delays.RESUME_NANOS);
   }
 
-  public void leftWithoutQuorum() {
-    absence = Absence.UNCONFIRMED;
-  }
-
   public void leftOutOfMerge() {
-    absence = Absence.LEFT_OUT;
+    leftOut = true;
   }
 
   void forgetAbsence() {
-    absence = Absence.EXPLAINED;
+    leftOut = false;
     heardOutsideNanos = Instants.NEVER;
   }
 
@@ -83,7 +72,7 @@ public final class NodeRecord {
     return lastKnown == null
         && speakers.isEmpty()
         && grace == null
-        && absence == Absence.EXPLAINED
+        && !leftOut
         && heardOutsideNanos == Instants.NEVER;
   }
 }

@@ -132,18 +132,6 @@ public final class NodeRecords implements Part {
     return speaker(member).isSilent();
   }
 
-  /** A quorum has formed. Returns the nodes that had left without one. */
-  public List<String> confirmAbsences() {
-    List<String> confirmed = new ArrayList<>();
-    for (NodeRecord each : byHash.values()) {
-      if (each.absence == NodeRecord.Absence.UNCONFIRMED) {
-        each.absence = NodeRecord.Absence.EXPLAINED;
-        confirmed.add(members.nameOf(new MemberId(each.hash, 0)));
-      }
-    }
-    return confirmed;
-  }
-
   /** Forgets the speakers that are not in the new view, and the absence of its nodes. */
   public void retain(View view) {
     Set<MemberId> present = new HashSet<>(view.members());

@@ -18,7 +18,7 @@ import dev.starling.membership.Stall;
  */
 public final class SpeakerRecord {
   /** How far it has come towards being a candidate. */
-  public enum State {
+  private enum State {
     /** It has joined, and has not settled yet. */
     STARTING,
     /** The latest view is a merge, and no description has shown its state since. */
@@ -42,11 +42,6 @@ public final class SpeakerRecord {
   public final MemberId member;
 
   private State state = State.STARTING;
-
-  /** When it last became {@link State#RESETTLING}, and when its fields arrived after that. */
-  private long resettlingNanos;
-
-  private long fieldsNanos = Instants.NEVER;
 
   /** Whether the latest view has merged it in, and this speaker has not been cut off since. */
   private boolean justMerged;
@@ -82,17 +77,12 @@ public final class SpeakerRecord {
   }
 
   /** Follows its description, and returns whether it has settled or begun to settle again. */
-  public boolean described(boolean settled, boolean hasFields, long nowNanos) {
+  public boolean described(boolean settled) {
     State before = state;
     if (settled) {
       state = State.PRESENT;
     } else if (state == State.PRESENT || state == State.MERGED) {
       state = State.RESETTLING;
-      resettlingNanos = nowNanos;
-      fieldsNanos = Instants.NEVER;
-    }
-    if (state == State.RESETTLING && hasFields) {
-      fieldsNanos = Instants.earlier(fieldsNanos, nowNanos);
     }
     return state != before;
   }
@@ -166,10 +156,6 @@ public final class SpeakerRecord {
         || (resumedNanos != Instants.NEVER && nowNanos - resumedNanos <= Delays.REJOIN_NANOS);
   }
 
-  public State state() {
-    return state;
-  }
-
   public Contact contact() {
     return contact;
   }
@@ -188,13 +174,5 @@ public final class SpeakerRecord {
 
   public long silentSinceNanos() {
     return silentSinceNanos;
-  }
-
-  public long resettlingNanos() {
-    return resettlingNanos;
-  }
-
-  public long fieldsNanos() {
-    return fieldsNanos;
   }
 }

@@ -81,20 +81,14 @@ public sealed interface Evidence {
   /** The speaker of a node outside the view runs. */
   record SpeakerAlive(String node, long nanos) implements OfReturn {}
 
-  /** No quorum, or only a speaker that was stalled, has seen the node fail. */
+  /** Only a speaker that may have been deaf has seen the node fail. */
   record FailureUnproven(String node, long nanos) implements OfReturn {}
 
   /** A view has these nodes. A {@code complete} one has all that are expected. */
   record Present(Set<String> nodes, boolean complete) implements OfReturn {}
 
-  /** A speaker of the node has entered the view. */
-  record Joined(String node, long nanos) implements OfReturn {}
-
   /** A member settles again. */
   record Resettling(String node, long endNanos) implements OfReturn {}
-
-  /** That member may not have declared its IPs yet. */
-  record Arriving(String node, long endNanos) implements OfReturn {}
 
   /** A member has settled, so the election decides its IPs. */
   record Settled(String node) implements OfReturn {}

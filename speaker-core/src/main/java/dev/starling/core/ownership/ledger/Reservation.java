@@ -15,12 +15,8 @@ public record Reservation(Reason reason, String node) {
     RECONNECTED,
     /** It is outside the view, and has shown a sign of life. */
     ABSENT,
-    /** It has not settled since it joined, and may hold IPs from before a restart. */
-    STARTING,
     /** It is a member that settles again, as after a merge, and is no candidate meanwhile. */
-    RESETTLING,
-    /** It has only just begun to settle again, and may not have declared its IPs. */
-    ARRIVING;
+    RESETTLING;
 
     public Reservation of(String node) {
       return new Reservation(this, node);

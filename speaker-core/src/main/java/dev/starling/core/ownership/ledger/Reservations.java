@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Tenures} changes the list.
  */
 public final class Reservations {
-  /** By reason, because a joiner has one for each member, and each step asks for rare ones. */
+  /** By reason, because a merge gives one for each member, and each step asks for rare ones. */
   private final Map<Reason, Map<Reservation, Long>> untilNanos = new EnumMap<>(Reason.class);
 
   private @Nullable Set<Reservation> all;

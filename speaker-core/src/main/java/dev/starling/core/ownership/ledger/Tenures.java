@@ -17,9 +17,6 @@ import java.util.function.Predicate;
  * <p>Evidence takes effect at once, because later parts read the result in the same step.
  */
 public final class Tenures {
-  /** The head start of an owner whose restarted speaker waits for its first health checks. */
-  private static final long START_NANOS = 20_000_000_000L;
-
   public final OwnerLedger ledger = new OwnerLedger();
   public final Reservations reservations = new Reservations();
 
@@ -62,9 +59,7 @@ public final class Tenures {
         reservations.cancel(_ -> it.complete(), Reason.RECONNECTED);
         endSettling(node -> !it.nodes().contains(node));
       }
-      case Evidence.Joined it -> put(Reason.STARTING, it.node(), it.nanos() + START_NANOS);
       case Evidence.Resettling it -> put(Reason.RESETTLING, it.node(), it.endNanos());
-      case Evidence.Arriving it -> put(Reason.ARRIVING, it.node(), it.endNanos());
       case Evidence.Settled it -> endSettling(it.node()::equals);
       case Evidence.TimePassed it -> reservations.expire(it.nanos());
     }
@@ -75,6 +70,6 @@ public final class Tenures {
   }
 
   private void endSettling(Predicate<String> nodes) {
-    reservations.cancel(nodes, Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
+    reservations.cancel(nodes, Reason.RESETTLING);
   }
 }
