@@ -54,7 +54,6 @@ public final class HeadStart implements ElectionPart, FieldSource {
   private final IsolationDetector isolation;
   private final LocalMemberState own;
   private final QuorumTracker quorums;
-  private final OwnerTable table;
   private final Tenures tenures;
   private final PeerField<Boolean> peersCutOff =
       new PeerField<>(FieldCodec.CUT_OFF, _ -> true, false);
@@ -73,7 +72,6 @@ public final class HeadStart implements ElectionPart, FieldSource {
     this.step = step;
     this.nodes = nodes;
     this.quorums = quorums;
-    this.table = table;
     members = local.members();
     isolation = local.isolation();
     own = local.own();
