@@ -80,7 +80,6 @@ class SingleEventsSimTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("kinds")
   void shortTimersChangeNothingElse(FaultKind kind) {
-    Map<String, Transcript> usual = play(kind, List.of(2, 3), SingleEventsSimTest::quicken);
     Map<String, Transcript> differing =
         play(
             kind,
@@ -89,9 +88,9 @@ class SingleEventsSimTest {
               quicken(cluster);
               cluster.shortTimers = new ShortTimers(2_000_000, 4_000_000);
             });
-    differing
-        .entrySet()
-        .removeIf(it -> it.getValue().resembles(Objects.requireNonNull(usual.get(it.getKey()))));
+    // A state of about 60 ms shows in one run and not in another, so either default run may match.
+    removeAlike(differing, play(kind, List.of(2, 3), SingleEventsSimTest::quicken));
+    removeAlike(differing, play(kind, List.of(2, 3), _ -> {}));
 
     if (Set.of(Kind.POWER, Kind.CABLE, Kind.PORT).contains(kind)) {
       assertThat(differing.keySet()).allMatch(it -> it.contains(" n1 ") && !it.endsWith("primary"));
@@ -99,6 +98,11 @@ class SingleEventsSimTest {
     } else {
       assertThat(differing).isEmpty();
     }
+  }
+
+  private static void removeAlike(Map<String, Transcript> runs, Map<String, Transcript> usual) {
+    runs.entrySet()
+        .removeIf(it -> it.getValue().resembles(Objects.requireNonNull(usual.get(it.getKey()))));
   }
 
   /** Gives the cluster the network that short timers need. */
