@@ -253,8 +253,9 @@ public final class Settings {
           .byDefault(SpeakerSettings.STALL_GRACE.toSeconds() + "s")
           .doc(
               "How long a node [keeps its IPs](../explanation/stalls.md) while its speaker"
-                  + " hangs but its kernel still answers. A value no longer than `detection.timeout` or 200 ms"
-                  + " turns this off. If the nodes differ, the shortest value applies.");
+                  + " hangs but its kernel still answers. The grace is off unless it exceeds both"
+                  + " `detection.timeout` and 200 ms. If the nodes differ, the shortest value"
+                  + " applies.");
 
   static final Setting SETTLE =
       ROWS.row("settle", Kind.DURATION, 100, 60_000)
