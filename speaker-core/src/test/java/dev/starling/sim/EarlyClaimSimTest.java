@@ -50,7 +50,18 @@ record EarlyClaimSimTest(int intervalMillis, int timeoutMillis) {
         });
   }
 
-  /** The next probe, the timeout, the last probe's wait, and the kernel's two requests. */
+  @Test
+  void anEarlyClaimWaitsForNoForwardingRule() {
+    simulate(
+        run -> {
+          run.clients.tcp.applyNanos = 500 * MS;
+          run.cutPower();
+          run.cluster.runMillis(claimMillis());
+          assertThat(run.followed()).isNotEqualTo(run.owner);
+        });
+  }
+
+  /** The next probe, the timeout, the last probe's wait, and the kernel's request. */
   private long claimMillis() {
     return timeoutMillis + 2L * intervalMillis + 12;
   }
@@ -152,6 +163,8 @@ record EarlyClaimSimTest(int intervalMillis, int timeoutMillis) {
           if (claimMillis() > 100) {
             return;
           }
+          // Without a standby rule, the successor would reset the packets that come first.
+          run.clients.tcp.applyNanos = run.placed.random.nextLong(40 * MS);
           run.cluster.faults.cut(run.owner);
           run.clients.talk(claimMillis() + run.placed.random.nextLong(100 - claimMillis()));
           SimNode successor = run.cluster.nodes.get(run.followed());

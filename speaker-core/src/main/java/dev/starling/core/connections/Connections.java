@@ -358,12 +358,17 @@ public final class Connections implements RoutinePart, FieldSource {
 
   private void forward(long nowNanos) {
     List<KeptIp> forwarded = own.ips().values().stream().filter(own::isForwarded).toList();
-    rings = builder.build(forwarded, own.serving(), own.support(), nowNanos);
+    Set<ServiceIp> prepared = elected.assignment().prepared();
+    rings = builder.build(forwarded, own.serving(), prepared, own.support(), nowNanos);
     InheritedRing inherited = ring.inherited();
     inherited.review(own.joining(), peers.isAnyUnknown(), nowNanos);
     if (!inherited.stays()) {
       forwarding.set(
-          rings.rules, own.joining(), ip -> peers.hasLostHost(ip, ring.silence()), nowNanos);
+          rings,
+          own.joining(),
+          ip -> !elected.assignment().owned().containsKey(ip) && prepared.contains(ip),
+          ip -> peers.hasLostHost(ip, ring.silence()),
+          nowNanos);
     }
     updateBy(builder.deadlineNanos());
     updateBy(inherited.deadlineNanos());

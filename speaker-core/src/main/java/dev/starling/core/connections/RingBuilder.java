@@ -40,9 +40,15 @@ final class RingBuilder {
   /**
    * Returns the rules for those of the {@code ips} that need one. An IP that loses its last reason
    * for a rule begins to linger.
+   *
+   * @param prepared the IPs that this node may claim early
    */
   Rings build(
-      List<KeptIp> ips, Set<ServiceIp> serving, KernelReport.Support support, long nowNanos) {
+      List<KeptIp> ips,
+      Set<ServiceIp> serving,
+      Set<ServiceIp> prepared,
+      KernelReport.Support support,
+      long nowNanos) {
     Set<Integer> declared = ranks.declared();
     if (2 * (ring.peers().live().size() + 1) > ring.members().knownNodes().size()) {
       lastMajority = Set.copyOf(ring.peers().live().keySet());
@@ -74,6 +80,8 @@ final class RingBuilder {
       boolean linked = declared.contains(ip.key()) && ring.forwarding().covers(ip.ip());
       if (needed || linked || drains.passesOn(ip.ip())) {
         next.add(ip, own);
+      } else if (prepared.contains(ip.ip()) && !ip.isActiveActive()) {
+        next.prepare(ip);
       }
       boolean stays = needed && ranks.declared().contains(ip.key());
       if (linked && !stays && !drains.passesOn(ip.ip())) {

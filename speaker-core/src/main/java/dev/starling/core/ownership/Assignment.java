@@ -4,6 +4,7 @@ import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param owned the IPs that this node owns, with their services
  * @param served the same, and those that it has claimed early. The answers, the addresses and the
  *     forwarding rules follow these
+ * @param prepared the IPs that this node has claimed early, or would if their owners died
  * @param owners the owner of each IP that has one
  * @param proxies the IPs whose owners are restarting, with the node that answers for each
  * @param services finds the service of an IP, or null
@@ -30,6 +32,7 @@ public record Assignment(
     long election,
     SortedMap<ServiceIp, ServicePlan> owned,
     SortedMap<ServiceIp, ServicePlan> served,
+    Set<ServiceIp> prepared,
     SortedMap<ServiceIp, String> owners,
     Map<ServiceIp, Proxy> proxies,
     Function<ServiceIp, @Nullable ServicePlan> services,
@@ -42,6 +45,7 @@ public record Assignment(
           0,
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
+          Set.of(),
           Collections.emptySortedMap(),
           Map.of(),
           _ -> null,
@@ -49,13 +53,14 @@ public record Assignment(
           false);
 
   /** Returns a result with another number, in which this node also serves the {@code early} IPs. */
-  public Assignment serving(SortedMap<ServiceIp, ServicePlan> early, long number, boolean byPlan) {
+  public Assignment serving(
+      SortedMap<ServiceIp, ServicePlan> early, Set<ServiceIp> ready, long number, boolean byPlan) {
     SortedMap<ServiceIp, ServicePlan> all = owned;
     if (!early.isEmpty()) {
       all = new TreeMap<>(owned);
       all.putAll(early);
     }
-    return new Assignment(number, owned, all, owners, proxies, services, refused, byPlan);
+    return new Assignment(number, owned, all, ready, owners, proxies, services, refused, byPlan);
   }
 
   /**

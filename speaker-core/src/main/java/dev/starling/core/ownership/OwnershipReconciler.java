@@ -324,6 +324,7 @@ public final class OwnershipReconciler implements ElectionPart {
             assignment.election() + 1,
             outcome.owned(),
             outcome.owned(),
+            /* prepared= */ Set.of(),
             table.owners(),
             proxied,
             table::serviceOf,

@@ -24,9 +24,12 @@ import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -39,11 +42,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Suppose that n1 owns an IP, and n2 is its successor:
  *
  * <ol>
- *   <li>n2 probes n1's kernel all the time ({@link OwnerWatch}).
+ *   <li>n2 probes n1's kernel all the time ({@link OwnerWatch}). If the service keeps connections,
+ *       n2 also has a forwarding rule {@linkplain Assignment#prepared ready}.
  *   <li>n1 loses its power. n2 finds it silent, and n3 agrees ({@link SecondOpinions}).
- *   <li>n2 adds the IP to those that it {@linkplain Assignment#served serves}: it sets the address
- *       and the forwarding rule, announces the IP and answers for it. n1 is still the owner, so no
- *       command runs, and no peer decides anything.
+ *   <li>n2 adds the IP to those that it {@linkplain Assignment#served serves}: it sets the address,
+ *       announces the IP and answers for it. n1 is still the owner, so no command runs, and no peer
+ *       decides anything.
  *   <li>The view drops n1 after 0.2 s, and the election makes n2 the owner. If n1's kernel replies
  *       before that, n2 gives the IP back ({@link WrongClaims}).
  * </ol>
@@ -221,14 +225,25 @@ public final class EarlyClaims implements Part, FieldSource {
       claims.forEach((owner, claim) -> keepUndecided(owner, claim, elected));
     }
     boolean changed = endClaims(nowNanos, out);
-    review(timers, elected, inputs, changed, nowNanos, out);
+    changed |= review(timers, elected, inputs, changed, nowNanos, out);
     changed |= beginClaims(nowNanos);
     if (isNew || changed) {
       SortedMap<ServiceIp, ServicePlan> early = new TreeMap<>();
       claims.values().forEach(claim -> early.putAll(claim.ips));
-      served = elected.serving(early, served.election() + 1, isNew && elected.planChanged());
+      served =
+          elected.serving(
+              early, prepared(early), served.election() + 1, isNew && elected.planChanged());
     }
     return served;
+  }
+
+  private Set<ServiceIp> prepared(SortedMap<ServiceIp, ServicePlan> early) {
+    Set<ServiceIp> ips = new HashSet<>(early.keySet());
+    for (OwnerWatch watch : watches.all()) {
+      ips.addAll(
+          successions.getOrDefault(watch.host.node(), Collections.emptySortedMap()).keySet());
+    }
+    return ips;
   }
 
   /** The survivor of a pair has no owner for a moment, while it makes sure that it is alone. */
@@ -268,8 +283,11 @@ public final class EarlyClaims implements Part, FieldSource {
             });
   }
 
-  /** Finds the successions again, a moment after a change or when a claim needs them. */
-  private void review(
+  /**
+   * Finds the successions again, a moment after a change or when a claim needs them. Returns
+   * whether it did.
+   */
+  private boolean review(
       ShortTimers pace,
       Assignment elected,
       ElectionInputs inputs,
@@ -288,10 +306,11 @@ public final class EarlyClaims implements Part, FieldSource {
     }
     if (now.equals(reviewed)) {
       reviewNanos = Instants.NEVER;
-      return;
+      return false;
     }
     reviewNanos = Instants.earlier(reviewNanos, nowNanos + REVIEW_NANOS);
-    if (Instants.hasCome(reviewNanos, nowNanos) || isAnyClaimDue(nowNanos)) {
+    boolean due = Instants.hasCome(reviewNanos, nowNanos) || isAnyClaimDue(nowNanos);
+    if (due) {
       reviewNanos = Instants.NEVER;
       reviewed = now;
       successions = now.able ? ownership.successions(isEligible) : Map.of();
@@ -303,6 +322,7 @@ public final class EarlyClaims implements Part, FieldSource {
               .toList();
       watches.follow(owners, claims.keySet(), pace, out);
     }
+    return due;
   }
 
   private boolean beginClaims(long nowNanos) {

@@ -47,6 +47,9 @@ public final class Forwarding {
   /** How long a claim waits for its rule if the old owner's host may be dead. */
   private static final long URGENT_NANOS = 50_000_000L;
 
+  /** An early claim is announced within this time, and its new rules would compete for a core. */
+  private static final long CLAIM_NANOS = 10_000_000L;
+
   /** A client that has missed an announcement asks again within this time. */
   private static final long NEIGHBOUR_NANOS = 60 * SECOND_NANOS;
 
@@ -54,6 +57,7 @@ public final class Forwarding {
   public final KernelWait gate = new KernelWait();
   private @Nullable Map<Hop, Set<ServiceIp>> rules;
   private Set<ServiceIp> forwarded = Set.of();
+  private Set<ServiceIp> standby = Set.of();
   private long renewNanos = Instants.NEVER;
   private boolean urgent;
   private boolean claiming;
@@ -74,7 +78,8 @@ public final class Forwarding {
         (it, _, _) ->
             it.report() instanceof KernelReport.Applied(long number) && gate.confirmed(number));
     on.change(
-        Event.DrainRequested.class, (_, _, _) -> idleAtStop = rules != null && forwarded.isEmpty());
+        Event.DrainRequested.class,
+        (_, _, _) -> idleAtStop = rules != null && standby.containsAll(forwarded));
   }
 
   /**
@@ -102,21 +107,30 @@ public final class Forwarding {
   /**
    * Replaces the rules. The newly {@code claimed} IPs wait for theirs.
    *
+   * @param early whether a claim is an early one. The standby rule serves it, because that leads to
+   *     the only other holder that matters: the owner, in case it is alive
    * @param lost whether the host that served an IP may be dead
    */
   public void set(
-      Map<Hop, Set<ServiceIp>> next,
+      Rings next,
       Set<ServiceIp> claimed,
+      Predicate<ServiceIp> early,
       Predicate<ServiceIp> lost,
       long nowNanos) {
-    if (!next.equals(rules)) {
-      // A claim waits for its present rule, even if the kernel has an earlier one.
-      gate.request(unchangedIn(next));
-      rules = next;
+    if (!next.rules.equals(rules)) {
+      Set<ServiceIp> ready = new HashSet<>(claimed);
+      ready.removeIf(ip -> !standby.contains(ip) || !forwarded.contains(ip) || !early.test(ip));
+      // Any other claim waits for its present rule, even if the kernel has an earlier one.
+      Set<ServiceIp> sufficient = unchangedIn(next.rules);
+      sufficient.addAll(ready);
+      gate.request(sufficient);
+      rules = next.rules;
       forwarded = new HashSet<>();
-      next.values().forEach(forwarded::addAll);
-      renewNanos = nowNanos;
+      rules.values().forEach(forwarded::addAll);
+      boolean mayWait = !ready.isEmpty() && ready.equals(claimed);
+      renewNanos = mayWait ? Instants.earlier(renewNanos, nowNanos + CLAIM_NANOS) : nowNanos;
     }
+    standby = next.standby;
     gate.retain(forwarded);
     gate.claim(claimed.stream().filter(forwarded::contains).collect(Collectors.toSet()));
     urgent = gate.waiting().stream().anyMatch(lost);
@@ -195,8 +209,9 @@ public final class Forwarding {
             gate.request(forwarded), Objects.requireNonNullElse(hops, Map.of()), seconds));
   }
 
+  /** Whether packets of the IP may pass through this node. */
   public boolean covers(ServiceIp ip) {
-    return forwarded.contains(ip);
+    return forwarded.contains(ip) && !standby.contains(ip);
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,6 +77,9 @@ public final class Rings {
   /** The holders that no link of this node reaches. */
   public final SortedSet<String> unreachable = new TreeSet<>();
 
+  /** The IPs that have a rule only because this node is {@linkplain #prepare prepared} for them. */
+  public final Set<ServiceIp> standby = new HashSet<>();
+
   public boolean tooLarge;
 
   private final String node;
@@ -112,6 +116,19 @@ public final class Rings {
    * @param own whether this node is a holder, and does not merely pass packets on
    */
   public void add(KeptIp ip, boolean own) {
+    add(ip, others -> ranks.place(ip.key(), own, others));
+  }
+
+  /**
+   * Adds the rules for an IP that this node may claim early. They pass every unknown packet to the
+   * holders, and none arrives before that claim. The peers do not learn of them.
+   */
+  public void prepare(KeptIp ip) {
+    standby.add(ip.ip());
+    add(ip, _ -> null);
+  }
+
+  private void add(KeptIp ip, Function<List<Place>, @Nullable Place> placeAmong) {
     int key = ip.key();
     List<String> members = new ArrayList<>();
     List<Place> places = new ArrayList<>();
@@ -139,7 +156,7 @@ public final class Rings {
     members.removeIf(peers::isRejoining);
     // Without ranks a rule leads to the host that left last, and the list has that order.
     List<Place> byRank = places.stream().sorted(Place.OLDEST_FIRST.reversed()).toList();
-    Place self = ranks.place(key, own, byRank);
+    Place self = placeAmong.apply(byRank);
     List<String> tails = names((ranked ? byRank : places).stream().filter(Place::away));
     List<String> chain = names(byRank.stream().filter(it -> self != null && it.isOlderThan(self)));
     if (!ranked) {
