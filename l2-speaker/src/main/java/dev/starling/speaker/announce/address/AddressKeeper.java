@@ -89,6 +89,10 @@ final class AddressKeeper {
   private final Map<ServiceIp, Failure> failures = new HashMap<>();
 
   private @Nullable SetAddresses request;
+
+  /** The host after the last pass; null if that pass has met an obstacle. */
+  private @Nullable HostSnapshot unobstructed;
+
   private long readNanos;
   private SortedSet<String> refused = new TreeSet<>();
   private long requestNanos;
@@ -115,6 +119,28 @@ final class AddressKeeper {
     renewedNanos = clock.getAsLong() - RENEW_MIN_NANOS;
     movedNanos = renewedNanos;
     sysctlLoggedNanos = clock.getAsLong() - SYSCTL_LOG_NANOS;
+  }
+
+  /**
+   * Adds the new addresses of a request without reading the host first, which would delay a claim
+   * by milliseconds. Call it only if the host has reported no change, and then {@link #apply}.
+   */
+  void addAtOnce(SetAddresses next, long madeNanos) {
+    HostSnapshot known = unobstructed;
+    if (known == null
+        || request == null
+        || request.wanted().containsAll(next.wanted())
+        || !request.services().equals(next.services())
+        || clock.getAsLong() - madeNanos >= FRESH_NANOS) {
+      return;
+    }
+    try {
+      var _ = addMissing(next, known, Map.of());
+    } catch (IOException _) {
+      errors.increment();
+    }
+    // The pass that follows reads the host, and judges what is still missing.
+    failures.clear();
   }
 
   /** Executes a request that the core has made at {@code madeNanos}. */
@@ -205,6 +231,7 @@ final class AddressKeeper {
     changes.settle(clock.getAsLong());
     AddressFindings findings = new AddressFindings();
     Map<ServiceIp, Kind> obstacles = new HashMap<>();
+    unobstructed = null;
     try {
       boolean active = joined.getAsBoolean();
       HostSnapshot now = HostSnapshot.read(host);
@@ -220,7 +247,9 @@ final class AddressKeeper {
       if (fresh && !desired.cards().isEmpty()) {
         restoreOwnSource(desired, now);
       }
-      describe(desired, changed ? HostSnapshot.read(host) : now, findings);
+      HostSnapshot after = changed ? HostSnapshot.read(host) : now;
+      unobstructed = active && obstacles.isEmpty() && failures.isEmpty() ? after : null;
+      describe(desired, after, findings);
     } catch (IOException e) {
       errors.increment();
       reportApplied(desired);

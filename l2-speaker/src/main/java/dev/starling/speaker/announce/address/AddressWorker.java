@@ -256,6 +256,9 @@ public final class AddressWorker {
     if (request != null) {
       verifiedNanos = now;
       followers.forEach(it -> it.take(request.desired, request.madeNanos));
+      if (!changed) {
+        keeper.addAtOnce(request.desired, request.madeNanos);
+      }
       keeper.apply(request.desired, request.madeNanos);
     } else if (changed || now - verifiedNanos >= VERIFY_NANOS) {
       verifiedNanos = now;

@@ -50,19 +50,45 @@ class AddressKeeperTest {
 
   /** Makes a request a second after the last, and returns what it changes. */
   private List<String> request(Wish wish) {
+    keeper.apply(next(wish), nanos);
+    return host.changes;
+  }
+
+  private SetAddresses next(Wish wish) {
     nanos += SECOND;
     host.changes.clear();
-    keeper.apply(
-        new SetAddresses(
-            ++requests,
-            new TreeMap<>(Map.of(ip, "web")),
-            new TreeSet<>(wish == Wish.WANTED ? Set.of(ip) : Set.of()),
-            new TreeSet<>(wish == Wish.FADING ? Set.of(ip) : Set.of()),
-            5,
-            cards,
-            FeatureValues.NONE),
-        nanos);
-    return host.changes;
+    return new SetAddresses(
+        ++requests,
+        new TreeMap<>(Map.of(ip, "web")),
+        new TreeSet<>(wish == Wish.WANTED ? Set.of(ip) : Set.of()),
+        new TreeSet<>(wish == Wish.FADING ? Set.of(ip) : Set.of()),
+        5,
+        cards,
+        FeatureValues.NONE);
+  }
+
+  @Test
+  void aClaimOnAnUnchangedHostIsConfirmedBeforeTheHostIsRead() {
+    request(Wish.STANDBY);
+    for (int claims = 0; claims < 2; claims++) {
+      SetAddresses claim = next(Wish.WANTED);
+      keeper.addAtOnce(claim, nanos);
+      assertThat(leases()).containsExactly("lo/32");
+      assertThat(host.changes).endsWith("confirm");
+      keeper.apply(claim, nanos);
+      assertThat(host.changes).containsOnlyOnce("confirm");
+      request(Wish.STANDBY);
+      assertThat(leases()).isEmpty();
+    }
+    assertThat(causes()).isEmpty();
+  }
+
+  @Test
+  void noAddressIsAddedAtOnceBeforeTheSpeakerHasJoined() {
+    joined = false;
+    request(Wish.STANDBY);
+    keeper.addAtOnce(next(Wish.WANTED), nanos);
+    assertThat(host.changes).isEmpty();
   }
 
   private List<String> causes() {
