@@ -75,6 +75,7 @@ public final class HostProbes {
   private final Consumer<Event.HostsProbed> results;
   private Optional<HostProber> routed = Optional.empty();
   private volatile List<ProbeOrder> orders = List.of();
+  private List<ProbeOrder> scheduled = List.of();
   private long busyNanos;
 
   /**
@@ -127,7 +128,6 @@ public final class HostProbes {
   private long turn() {
     long now = System.nanoTime();
     List<ProbeOrder> current = schedule(now);
-    missing.retainAll(current.stream().map(ProbeOrder::id).toList());
     if (current.isEmpty()) {
       return rest(now);
     }
@@ -159,7 +159,11 @@ public final class HostProbes {
       questions.values().removeIf(it -> it.answer.isDone());
       all = Stream.concat(all.stream(), questions.values().stream().map(Question::order)).toList();
     }
-    schedule.order(all, nowNanos);
+    if (!all.equals(scheduled)) {
+      scheduled = all;
+      schedule.order(all, nowNanos);
+      missing.retainAll(all.stream().map(ProbeOrder::id).toList());
+    }
     return all;
   }
 
