@@ -143,7 +143,7 @@ final class OutageCauses {
   /** The database waits for the old primary's demotion, and for each host that falls silent. */
   private void addTakeover(Episode fault) {
     boolean ofPrimary = strikesAServer(fault);
-    double delay = Timers.TAKEOVER + failover(fault);
+    double delay = Timers.TAKEOVER + failover(fault) + Timers.PROMOTION;
     double wait =
         switch (fault.kind()) {
           case POWER, CABLE, PORT, SWITCH -> delay;

@@ -37,5 +37,8 @@ final class Timers {
   /** The lab's {@code onRelease} has ended, and the successor has heard of that. */
   static final double DEMOTION = 0.2;
 
+  /** The successor has stored its term, and the lab's {@code onClaim} has ended. */
+  static final double PROMOTION = 0.1;
+
   private Timers() {}
 }
