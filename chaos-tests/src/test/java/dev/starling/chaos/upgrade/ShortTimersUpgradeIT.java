@@ -1,10 +1,15 @@
 package dev.starling.chaos.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,13 +22,19 @@ import org.junit.jupiter.api.Test;
 @Tag("alone")
 @Tag("long")
 class ShortTimersUpgradeIT extends ChaosCase {
+  private static final Plan PLAN = Plan.of(3);
+  private static final String CARD = "interfaces: [" + Network.CARD + "]";
+
   @Override
   protected LabSetup setup() {
     return LabSetup.of(3, Needs.lab())
         .withObserver()
         .with(
             all ->
-                all.with("restartGrace", "30s")
+                all.withoutServices()
+                    .withService("web", List.of(PLAN.ipv6()), CARD)
+                    .withService("lock", List.of(PLAN.ipv4()), "policy: unique, " + CARD)
+                    .with("restartGrace", "30s")
                     .with("detection", "{interval: 10ms, timeout: 40ms}"))
         .withLauncher(Build.baseline().launcher());
   }
@@ -35,6 +46,30 @@ class ShortTimersUpgradeIT extends ChaosCase {
       cutTheOwnersPower();
       others(heir).forEach(node -> replace(node, build));
     }
+  }
+
+  /** The changelog's order. A lease of the current build would outlast the baseline's timeout. */
+  @Test
+  void aUniqueIpHasOneOwnerInAPartitionIfThatOwnerIsUpgradedLast() {
+    for (String node : others(owner)) {
+      replace(node, Build.current());
+      partTheOwner();
+    }
+    others(owner).forEach(node -> replace(node, Build.baseline()));
+  }
+
+  /** The observer goes on hearing both sides. */
+  private void partTheOwner() {
+    Watch split = Watch.start(lab);
+    lab.network()
+        .rule(String.join("", others(owner).stream().map(it -> Network.part(owner, it)).toList()));
+    Patience.pause(2_000);
+    assertThat(split.questions())
+        .filteredOn(it -> it.ip().equals(PLAN.ipv4()))
+        .allMatch(it -> it.macs().size() <= 1)
+        .anyMatch(it -> it.macs().contains(Plan.macOf(heir)));
+    lab.network().heal();
+    Steadiness.await(lab);
   }
 
   private void replace(String node, Build build) {
