@@ -115,9 +115,7 @@ final class Restores {
 
   /** {@code before} has given up {@code ip}. Only an IP of the pools is worth a claim. */
   void released(Service before, ServiceIp ip, boolean inPool) {
-    if (!remembering) {
-      recordEnd(new Retention(before.key(), ip));
-    } else if (beginRetention(Claim.Holder.of(before), ip) && inPool) {
+    if (beginRetention(Claim.Holder.of(before), ip) && inPool) {
       releases.record(ip, Claim.Holder.of(before));
     }
   }
@@ -152,7 +150,7 @@ final class Restores {
   }
 
   private boolean beginRetention(Claim.Holder holder, ServiceIp ip) {
-    if (book.remembered().size() >= RETENTIONS_MAX) {
+    if (!remembering || book.remembered().size() >= RETENTIONS_MAX) {
       return false;
     }
     book.remembered().add(holder.key(), ip, holder.version());
