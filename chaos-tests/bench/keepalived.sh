@@ -51,7 +51,7 @@ prepare() {
     echo "  advert_int $advert_int"
     [[ -z ${BENCH_APP_PORT:-} ]] || printf '  track_script {\n    app\n  }\n'
     echo "  virtual_ipaddress {"
-    for ip in $BENCH_SERVICE_IPS; do echo "    $ip/32 dev $BENCH_CARD"; done
+    for ip in $BENCH_SERVICE_IPS; do echo "    $(host_prefix "$ip") dev $BENCH_CARD"; done
     echo "  }"
     echo "}"
   } >"$BENCH_FOLDER/keepalived.conf"

@@ -40,17 +40,18 @@ pids() { ip netns pids "$BENCH_NAMESPACE"; }
 service_ips_on_loopback() {
   local ip
   for ip in $BENCH_SERVICE_IPS; do
-    ip addr replace "$ip/32" dev lo
+    ip addr replace "$(host_prefix "$ip")" dev lo
   done
 }
 no_service_ips() {
   local ip card
   for ip in $BENCH_SERVICE_IPS; do
     for card in lo "$BENCH_CARD"; do
-      ip addr del "$ip/32" dev "$card" 2>/dev/null || true
+      ip addr del "$(host_prefix "$ip")" dev "$card" 2>/dev/null || true
     done
   done
 }
+host_prefix() { if [[ $1 == *:* ]]; then echo "$1/128"; else echo "$1/32"; fi; } # IP
 
 # Does what the first argument says; to be called at the end of a product's file.
 act() {

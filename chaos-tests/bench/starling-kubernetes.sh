@@ -22,6 +22,7 @@ prepare() {
       -e "/^kubernetes:/a\\  kubeconfig: $BENCH_SHARED/kubeconfig" \
       "$BENCH_HOME/kustomize/base/starling.yaml"
     echo "witness: [$BENCH_WITNESS]"
+    settings
     keep_connections
     [[ -z ${STARLING_SETTINGS:-} ]] || echo "$STARLING_SETTINGS"
   } >"$BENCH_FOLDER/starling.yaml"

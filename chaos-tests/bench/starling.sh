@@ -38,11 +38,20 @@ keep_connections() {
   [[ -z ${BENCH_CONNECTIONS:-} ]] || echo 'connections: {drain: 5m, reset: true}'
 }
 
+place_service_ips() { service_ips_on_loopback; }
+
+# As in the README's file, the owner adds the address, and keeps connections.
+# shellcheck disable=SC2317 # act calls the functions
+use_the_readmes_service() {
+  place_service_ips() { no_service_ips; }
+  keep_connections() { echo "connections: {drain: 5m${BENCH_CONNECTIONS:+, reset: true}}"; }
+}
+
 health_check() { echo "    checks: [{tcp: $BENCH_APP_PORT}]"; }
 
 prepare() {
   local peer
-  service_ips_on_loopback
+  place_service_ips
   if [[ ! -e $BENCH_SHARED/key ]]; then
     (umask 077 && head -c 32 /dev/urandom | base64 >"$BENCH_SHARED/key")
   fi

@@ -4,6 +4,7 @@ set -euo pipefail
 # shellcheck source=chaos-tests/bench/starling.sh
 . "$(dirname "$0")/../starling.sh"
 keep_ips_in_restarts
+use_the_readmes_service
 
 title() { echo 'Starling, 4 ms'; }
 traits() { echo holds sensitive; }

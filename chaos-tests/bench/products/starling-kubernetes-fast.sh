@@ -1,14 +1,11 @@
 #!/usr/bin/env bash
-# Short timers with the README's service: a claim waits for its forwarding rule and its address.
+# Starling with the settings of its manifests, and with short timers.
 set -euo pipefail
-# shellcheck source=chaos-tests/bench/starling.sh
-. "$(dirname "$0")/../starling.sh"
-keep_ips_in_restarts
+# shellcheck source=chaos-tests/bench/starling-kubernetes.sh
+. "$(dirname "$0")/../starling-kubernetes.sh"
 
-title() { echo 'Starling, 4 ms, with address and drain'; }
-traits() { echo holds optional sensitive; }
+title() { echo 'Starling on Kubernetes, 4 ms'; }
+traits() { echo holds sensitive; }
 settings() { short_timers; }
-service_ips_on_loopback() { :; }
-keep_connections() { echo 'connections: {drain: 5m}'; }
 
 act "$@"

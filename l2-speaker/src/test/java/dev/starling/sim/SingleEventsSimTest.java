@@ -102,7 +102,8 @@ class SingleEventsSimTest {
 
   private static void removeAlike(Map<String, Transcript> runs, Map<String, Transcript> usual) {
     runs.entrySet()
-        .removeIf(it -> it.getValue().isNoWorseThan(Objects.requireNonNull(usual.get(it.getKey()))));
+        .removeIf(
+            it -> it.getValue().isNoWorseThan(Objects.requireNonNull(usual.get(it.getKey()))));
   }
 
   /** Gives the cluster the network that short timers need. */

@@ -63,12 +63,15 @@ record Transcript(List<Line> lines) {
     return resembles(other, 0.5);
   }
 
-  /** Whether this resembles {@code usual}, or only lacks the moments in which nobody answers there. */
+  /**
+   * Whether this resembles {@code usual}, or only lacks the moments in which nobody answers there.
+   */
   boolean isNoWorseThan(Transcript usual) {
     List<Line> unbroken = new ArrayList<>(usual.bySubject());
     for (int i = unbroken.size() - 2; i > 0; i--) {
       Line gap = unbroken.get(i);
-      if (gap.text.equals("answers: none") && unbroken.get(i + 1).millis - gap.millis < TOLERANCE_MILLIS
+      if (gap.text.equals("answers: none")
+          && unbroken.get(i + 1).millis - gap.millis < TOLERANCE_MILLIS
           && unbroken.get(i + 1).subject().equals(gap.subject())) {
         boolean resumes = unbroken.get(i + 1).text.equals(usual.answersBefore(gap));
         unbroken.subList(i, i + (resumes ? 2 : 1)).clear();

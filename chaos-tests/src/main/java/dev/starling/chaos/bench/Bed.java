@@ -41,6 +41,7 @@ public final class Bed implements AutoCloseable {
   }
 
   private final Plan plan;
+  private final String ip;
   private final boolean holds;
   private final Duration steadyLimit;
   private final Network network;
@@ -56,6 +57,7 @@ public final class Bed implements AutoCloseable {
   /**
    * Builds the network and lets the client ask; nothing of the product runs yet.
    *
+   * @param ip the one of the plan's service IPs that takes part
    * @param prefix what the names of the namespaces begin with
    * @param folder for the product's files; is made
    * @param steadyLimit how long the bed may take to become steady
@@ -64,11 +66,13 @@ public final class Bed implements AutoCloseable {
       Product product,
       Path home,
       Plan plan,
+      String ip,
       String prefix,
       Path folder,
       Purpose purpose,
       Duration steadyLimit) {
     this.plan = plan;
+    this.ip = ip;
     this.holds = product.holds(home);
     this.steadyLimit = steadyLimit;
     this.network = Network.build(prefix, plan);
@@ -78,6 +82,7 @@ public final class Bed implements AutoCloseable {
                 product,
                 home,
                 plan,
+                ip,
                 Site.BESIDE,
                 network.attach(Site.BESIDE, Site.BESIDE_NUMBER),
                 folder,
@@ -88,16 +93,17 @@ public final class Bed implements AutoCloseable {
             plan.nodes().stream()
                 .map(
                     node ->
-                        new Site(product, home, plan, node, network.node(node), folder, purpose))
+                        new Site(
+                            product, home, plan, ip, node, network.node(node), folder, purpose))
                 .toList(),
             beside);
     // While the service IP is on every node's loopback, so that they can be bound to it.
     for (String node : plan.nodes()) {
-      applications.put(node, new Application(network.node(node), node, List.of(plan.ipv4())));
+      applications.put(node, new Application(network.node(node), node, List.of(ip)));
     }
-    this.capture = new Capture(network.client(), List.of(plan.ipv4()));
-    this.prober = new Prober(network.client(), List.of(plan.ipv4()));
-    this.asker = Asker.fromOneAddress(network.client(), plan.ipv4(), Sightings.QUESTION_INTERVAL);
+    this.capture = new Capture(network.client(), List.of(ip));
+    this.prober = new Prober(network.client(), List.of(ip));
+    this.asker = Asker.fromOneAddress(network.client(), ip, Sightings.QUESTION_INTERVAL);
     observers.add(prober::close);
     observers.add(asker::close);
   }
@@ -110,13 +116,13 @@ public final class Bed implements AutoCloseable {
 
   /** The client probes again, with an empty log; the asker stays quiet. */
   public void probe() {
-    prober = new Prober(network.client(), List.of(plan.ipv4()));
+    prober = new Prober(network.client(), List.of(ip));
     observers.add(prober::close);
   }
 
   /** The asker asks again, with an empty log. */
   void inquire() {
-    asker = Asker.fromOneAddress(network.client(), plan.ipv4(), Sightings.QUESTION_INTERVAL);
+    asker = Asker.fromOneAddress(network.client(), ip, Sightings.QUESTION_INTERVAL);
     observers.add(asker::close);
   }
 
@@ -160,7 +166,7 @@ public final class Bed implements AutoCloseable {
     return new Sightings(
         nodeOf,
         capture.since(nanos),
-        prober.log(plan.ipv4()).since(nanos),
+        prober.log(ip).since(nanos),
         asker.since(nanos).stream().map(Question::nanos).toList());
   }
 

@@ -78,6 +78,7 @@ public final class Bench implements AutoCloseable {
   private final List<ConnectionTrial.Count> counts = new CopyOnWriteArrayList<>();
   private final List<NeedlessMoves> needlessMoves = new CopyOnWriteArrayList<>();
   private final SequencedMap<String, String> titles = new LinkedHashMap<>();
+  private volatile String ip;
   private volatile Duration steadyLimit = Steady.LIMIT;
   private volatile @Nullable Path logs;
   private volatile boolean stopped;
@@ -93,6 +94,7 @@ public final class Bench implements AutoCloseable {
   public Bench(Path home, int nodes, List<Product> products, Consumer<String> say) {
     this.home = home;
     this.plan = Plan.of(nodes);
+    this.ip = plan.ipv4();
     this.products = List.copyOf(products);
     this.say = say;
     this.remains = Remains.of(home, prefix);
@@ -108,6 +110,11 @@ public final class Bench implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Gives the beds from now on an IPv6 service IP in place of the IPv4 one. */
+  void useIpv6() {
+    ip = plan.ipv6();
   }
 
   /** Keeps what the products print from now on, as files in {@code folder}, which exists. */
@@ -410,7 +417,7 @@ public final class Bench implements AutoCloseable {
     checkOpen();
     int number = bedsMade.incrementAndGet();
     Path folder = remains.folder().resolve("bed" + number);
-    Bed bed = new Bed(product, home, plan, prefix + "-" + number, folder, purpose, steadyLimit);
+    Bed bed = new Bed(product, home, plan, ip, prefix + "-" + number, folder, purpose, steadyLimit);
     beds.add(bed);
     try {
       // Stopped meanwhile: nobody else knows of this bed.

@@ -119,6 +119,9 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Measure only the rest, and --runs starts with their first power cut.")
   private boolean firstCuts;
 
+  @Option(names = "--ipv6", description = "With --first-cuts: the service IP is an IPv6 address.")
+  private boolean ipv6;
+
   @Option(
       names = "--baseline",
       description =
@@ -190,6 +193,10 @@ public final class BenchCommand implements Callable<Integer> {
               + " --fault; see bin/bench --help");
       return 2;
     }
+    if (ipv6 && (!firstCuts || merge)) {
+      System.err.println("--ipv6 needs --first-cuts, and takes no --merge; see bin/bench --help");
+      return 2;
+    }
     if (runs < 1 && (summary || firstCuts || disturbances || baseline)) {
       System.err.println("this benchmark needs a run; see bin/bench --help");
       return 2;
@@ -237,7 +244,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private List<String> usualNames() {
     if (firstCuts) {
-      return List.of(Summary.FAST_STARLING, "starling-fast-baseline", Summary.FAST_KEEPALIVED);
+      return List.of(Summary.FAST_STARLING, Summary.FAST_KEEPALIVED);
     }
     if (!baseline) {
       return Headline.PRODUCTS;
@@ -255,6 +262,9 @@ public final class BenchCommand implements Callable<Integer> {
         bench.keepLogs(make(logs));
       }
       try {
+        if (ipv6) {
+          useIpv6(bench, products);
+        }
         if (headline) {
           exitAfter(course().limit());
           course().run(bench, home, products, () -> save(bench));
@@ -290,6 +300,13 @@ public final class BenchCommand implements Callable<Integer> {
               : !merge && !baseline && bench.results().costs().size() < products.size();
       return incomplete ? 1 : 0;
     }
+  }
+
+  private void useIpv6(Bench bench, List<Product> products) {
+    if (products.stream().anyMatch(product -> product.hasBeside(home))) {
+      throw new LabException("--ipv6 takes no product on Kubernetes");
+    }
+    bench.useIpv6();
   }
 
   private void rounds(Bench bench, List<Product> products) {
@@ -369,6 +386,7 @@ public final class BenchCommand implements Callable<Integer> {
     EarlierResults kept = earlier;
     ObjectNode latest =
         ResultsJson.tree(bench.results()).put("headline", headline || summary || firstCuts);
+    latest.put("family", ipv6 ? "ipv6" : "ipv4");
     bench.titles().forEach(latest.putObject("titles")::put);
     if (connections) {
       ResultsJson.put(latest, bench.connectionCounts());

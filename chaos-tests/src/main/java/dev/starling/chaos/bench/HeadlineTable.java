@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -20,11 +19,15 @@ final class HeadlineTable {
   static final String BEGIN_SUMMARY = "<!-- bin/bench --table writes the following summary -->\n";
   static final String END = "<!-- end of the table -->\n";
 
-  private static final List<List<String>> SUMMARY_COLUMNS =
+  /** The rows of the summary, in the order of {@link Summary#PRODUCTS}. */
+  private static final List<String> SUMMARY_TITLES =
       List.of(
-          List.of(Summary.STARLING, Summary.FAST_STARLING),
-          List.of(Summary.METALLB, Summary.FAST_METALLB),
-          List.of(Summary.KEEPALIVED, Summary.FAST_KEEPALIVED));
+          "Starling",
+          "Starling, short timers",
+          "MetalLB",
+          "MetalLB, 10 ms",
+          "keepalived",
+          "keepalived, 10 ms");
 
   private HeadlineTable() {}
 
@@ -39,7 +42,8 @@ final class HeadlineTable {
     for (TableRow row : rows) {
       out.append(line(row.title(), products.stream().map(each -> versions.cell(row, each))));
     }
-    out.append(caption(results)).append(versions.caption());
+    out.append(caption("A time is the median (worst) of its runs.", results))
+        .append(versions.caption());
     if (!results.path("connections").isEmpty()) {
       out.append(
           "† A separate run, with Starling's optional `" + ConnectionTrial.SETTING + "`.\n\n");
@@ -47,31 +51,24 @@ final class HeadlineTable {
     return out.toString();
   }
 
-  /** The summary. Each column has two settings, because each setting wins some rows. */
+  /** The summary: a row for each product and setting, and one figure in each cell. */
   static String summaryOf(JsonNode results) {
-    // A run of plain faults has no first cuts.
-    boolean first = isMeasured(TableRow.FIRST_CUT, results, Summary.PRODUCTS);
-    List<TableRow> rows =
+    List<TableRow> figures =
         List.of(
-            first ? TableRow.FIRST_CUT : TableRow.POWER_CUT,
-            TableRow.CRASH,
+            TableRow.FIRST_CUT_MEDIAN,
             TableRow.STALL,
             TableRow.ROLLOUT,
             TableRow.CPU,
             TableRow.MEMORY);
-    TableVersions versions = new TableVersions(results, rows, Summary.PRODUCTS);
-    StringBuilder out =
-        header(
-            List.of(
-                "Starling: default / fast",
-                "MetalLB: default / fast (10 ms)",
-                "keepalived: default (1 s) / fastest (10 ms)"));
-    for (TableRow row : rows) {
-      Function<List<String>, String> cells =
-          pair -> versions.cell(row, pair.getFirst()) + " / " + versions.cell(row, pair.getLast());
-      out.append(line(row.title() + runs(row, results), SUMMARY_COLUMNS.stream().map(cells)));
+    TableVersions versions = new TableVersions(results, figures, Summary.PRODUCTS);
+    StringBuilder out = header(figures.stream().map(TableRow::title).toList());
+    for (int i = 0; i < SUMMARY_TITLES.size(); i++) {
+      String product = Summary.PRODUCTS.get(i);
+      out.append(
+          line(SUMMARY_TITLES.get(i), figures.stream().map(it -> versions.cell(it, product))));
     }
-    return out.append(caption(results)).append(versions.caption()).toString();
+    String times = "The wait is the median of %s.".formatted(runs(figures.getFirst(), results));
+    return out.append(caption(times, results)).append(versions.caption()).toString();
   }
 
   private static boolean isMeasured(TableRow row, JsonNode results, List<String> products) {
@@ -125,11 +122,10 @@ final class HeadlineTable {
             .filter(count -> count > 0)
             .summaryStatistics();
     if (runs.getCount() == 0) {
-      return "";
+      return "no run";
     }
     String from = runs.getMin() == runs.getMax() ? "" : runs.getMin() + " to ";
-    String unit = row.list().equals("idle") ? "period" : "run";
-    return " (%s%s %s%s)".formatted(from, runs.getMax(), unit, runs.getMax() == 1 ? "" : "s");
+    return from + runs.getMax() + (runs.getMax() == 1 ? " run" : " runs");
   }
 
   private static StringBuilder header(List<String> titles) {
@@ -143,9 +139,9 @@ final class HeadlineTable {
     return Stream.concat(Stream.of(title), cells).collect(Collectors.joining(" | ", "| ", " |\n"));
   }
 
-  private static String caption(JsonNode results) {
-    return "\nA time is the median (worst) of its runs. CPU and memory are the mean of %s nodes."
-            .formatted(results.path("nodes").asInt())
+  private static String caption(String times, JsonNode results) {
+    return "\n%s CPU and memory are the mean of %s nodes."
+            .formatted(times, results.path("nodes").asInt())
         + " Machine: %s.\n\n".formatted(results.path("machine").asString());
   }
 }

@@ -28,7 +28,6 @@ final class ResultsJson {
     ObjectNode root = MAPPER.createObjectNode();
     root.put("machine", results.machine())
         .put("nodes", results.nodes())
-        .put("family", "ipv4")
         .put("probeIntervalMillis", Prober.INTERVAL_MILLIS)
         .put("percentiles", "nearest rank");
     ObjectNode versions = root.putObject("versions");

@@ -15,7 +15,7 @@ final class ResultsText {
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
-            Locale.ROOT, "%s; %d nodes, one IPv4 service IP", results.machine(), results.nodes()));
+            Locale.ROOT, "%s; %d nodes, one service IP", results.machine(), results.nodes()));
     results.versions().forEach((name, version) -> lines.add("  " + name + ": " + version));
     if (!results.samples().isEmpty()) {
       lines.addAll(faults(results));

@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  *
  * @param product whose file is called
  * @param home the project's folder
- * @param plan who has which address; of the service IPs only the IPv4 one takes part
+ * @param plan who has which address
+ * @param ip the one of the plan's service IPs that takes part
  * @param node the node, or {@code beside}
  * @param namespace the node's namespace
  * @param shared a folder that all nodes of this product see; the node's own is in it
@@ -31,6 +32,7 @@ public record Site(
     Product product,
     Path home,
     Plan plan,
+    String ip,
     String node,
     Namespace namespace,
     Path shared,
@@ -131,7 +133,7 @@ public record Site(
     all.put("BENCH_RANK", String.valueOf(rank()));
     all.put("BENCH_PEERS", peers());
     all.put("BENCH_CARD", Network.CARD);
-    all.put("BENCH_SERVICE_IPS", plan.ipv4());
+    all.put("BENCH_SERVICE_IPS", ip);
     all.put("BENCH_WITNESS", Plan.CLIENT_IPV4);
     all.put("BENCH_FOLDER", folder().toString());
     all.put("BENCH_SHARED", shared.toString());
@@ -153,7 +155,7 @@ public record Site(
   }
 
   private int rank() {
-    return Plan.order(plan.nodes(), plan.ipv4()).indexOf(node) + 1;
+    return Plan.order(plan.nodes(), ip).indexOf(node) + 1;
   }
 
   private String peers() {

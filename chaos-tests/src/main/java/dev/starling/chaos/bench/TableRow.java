@@ -23,6 +23,12 @@ record TableRow(
     Function<List<JsonNode>, String> format) {
   static final TableRow FIRST_CUT =
       times("first power cut: client's wait, ms", BenchFault.FIRSTCUT, "waitMillis");
+  static final TableRow FIRST_CUT_MEDIAN =
+      new TableRow(
+          "power cut: client's wait, ms",
+          FIRST_CUT.list,
+          FIRST_CUT.selects,
+          all -> whole(all.getFirst().at("/waitMillis/p50")));
   static final TableRow FIRST_FRAME =
       times("power cut: first announcement, ms", BenchFault.POWEROFF, "firstFrameMillis");
   static final TableRow POWER_CUT =

@@ -58,9 +58,9 @@ public final class Asker implements AutoCloseable {
    * Asks from the observer's address alone, and leaves the replies to a {@link Capture}. A kernel
    * that answers adds each sender to its neighbour table, and stops when that is full.
    */
-  public static Asker fromOneAddress(Namespace namespace, String ipv4, Duration interval) {
-    byte[] question = QuestionFrames.askAsObserver(ipv4);
-    return new Asker(namespace, List.of(ipv4), interval, "less 1", (_, _) -> question);
+  public static Asker fromOneAddress(Namespace namespace, String ip, Duration interval) {
+    byte[] question = QuestionFrames.askAsObserver(ip);
+    return new Asker(namespace, List.of(ip), interval, "less 1", (_, _) -> question);
   }
 
   /** All remembered questions asked at or after {@code nanos}, oldest first. */

@@ -44,15 +44,16 @@ final class QuestionFrames {
     byte[] sender = MAC.parseHex(mac);
     return target.length == 4
         ? arp(target, sender, from(SOURCE_IPV4, number))
-        : solicit(target, sender, number);
+        : solicit(target, sender, from(SOURCE_IPV6, number));
   }
 
-  /** The question for {@code ipv4} from the observer's own addresses, without a number. */
-  static byte[] askAsObserver(String ipv4) {
-    return arp(
-        InetAddress.ofLiteral(ipv4).getAddress(),
-        MAC.parseHex(Plan.macOf(Plan.OBSERVER)),
-        InetAddress.ofLiteral(Plan.ipv4Of(Plan.OBSERVER)).getAddress());
+  /** The question for {@code ip} from the observer's own addresses, without a number. */
+  static byte[] askAsObserver(String ip) {
+    byte[] target = InetAddress.ofLiteral(ip).getAddress();
+    byte[] sender = MAC.parseHex(Plan.macOf(Plan.OBSERVER));
+    return target.length == 4
+        ? arp(target, sender, InetAddress.ofLiteral(Plan.ipv4Of(Plan.OBSERVER)).getAddress())
+        : solicit(target, sender, InetAddress.ofLiteral(Plan.ipv6Of(Plan.OBSERVER)).getAddress());
   }
 
   /** The number of the question in {@code frame}; empty if it is none of ours. */
@@ -114,7 +115,7 @@ final class QuestionFrames {
         .array();
   }
 
-  private static byte[] solicit(byte[] target, byte[] mac, int number) {
+  private static byte[] solicit(byte[] target, byte[] mac, byte[] source) {
     byte[] group = HEX.parseHex("ff0200000000000000000001ff000000");
     System.arraycopy(target, 13, group, 13, 3);
     byte[] message =
@@ -125,7 +126,6 @@ final class QuestionFrames {
             .put(24, new byte[] {1, 1})
             .put(26, mac)
             .array();
-    byte[] source = from(SOURCE_IPV6, number);
     ByteBuffer.wrap(message).putShort(2, checksum(source, group, message));
     return ByteBuffer.allocate(SOLICITATION_BYTES)
         .put(new byte[] {0x33, 0x33})

@@ -51,11 +51,11 @@ class HeadlineTableTest {
                 """
                 {"nodes": 5, "machine": "2 cores",
                  "cells": [
-                  {"product": "starling-package", "fault": "poweroff", "runs": 10,
+                  {"product": "starling-package", "fault": "firstcut", "runs": 10,
                    "waitMillis": {"p50": 201.2, "max": 230}},
-                  {"product": "keepalived-1s", "fault": "poweroff", "runs": 7,
+                  {"product": "keepalived-1s", "fault": "firstcut", "runs": 7,
                    "waitMillis": {"p50": 2900, "max": 3100}},
-                  {"product": "keepalived-10ms", "fault": "poweroff", "runs": 10,
+                  {"product": "keepalived-10ms", "fault": "firstcut", "runs": 10,
                    "waitMillis": {"p50": 25, "max": 35}}],
                  "stalls": [{"product": "metallb", "connections": 600, "reset": 1},
                             {"product": "metallb", "connections": 600, "reset": 2}],
@@ -65,10 +65,11 @@ class HeadlineTableTest {
 
     assertThat(HeadlineTable.summaryOf(run))
         .contains(
-            "wait, ms (7 to 10 runs) | 201 (230) / not measured | not measured / not measured | 2,900 (3,100) / 25 (35) |",
-            "| crash of the daemon: client's wait, ms | not measured / not measured |",
-            "1 s: TCP connections reset (2 runs) | not measured / not measured | 3 of 1,200 / not measured |",
-            "| CPU at rest, % of a core (2 periods) | 1.5 / not measured |");
+            "| Starling | 201 | not measured | not measured | 1.5 |",
+            "| MetalLB | not measured | 3 of 1,200 | not measured |",
+            "| keepalived | 2,900 |",
+            "| keepalived, 10 ms | 25 |",
+            "The wait is the median of 7 to 10 runs.");
   }
 
   @Test
@@ -96,9 +97,9 @@ class HeadlineTableTest {
             .with((ObjectNode) new ObjectMapper().readTree(latest));
 
     assertThat(HeadlineTable.summaryOf(run))
-        .contains("| first power cut: client's wait, ms (1 run) |", "| 80 (90) / 8 (9) |")
+        .contains("| MetalLB | 80 |", "| MetalLB, 10 ms | 8 |", "median of 1 run.")
         .contains("Versions: MetalLB 2.\n")
-        .doesNotContain("60 (70)");
+        .doesNotContain("| 60 ");
     assertThat(HeadlineTable.of(run))
         .contains("| MetalLB | fast | keepalived |", "| 80 (90) | 8 (9) |", "| 60 (70) ‡ |")
         .contains("Versions: MetalLB 2. ‡ Measured with MetalLB 1.");

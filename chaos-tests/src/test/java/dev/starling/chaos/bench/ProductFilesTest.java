@@ -30,6 +30,7 @@ class ProductFilesTest {
   private static final Plan PLAN = Plan.of(3);
 
   @TempDir private Path folder;
+  private String serviceIp = PLAN.ipv4();
   private Bed.Purpose purpose = Bed.Purpose.PLAIN;
 
   static List<Product> products() {
@@ -57,9 +58,9 @@ class ProductFilesTest {
             "starling-baseline",
             "starling-fast",
             "starling-fast-baseline",
-            "starling-fast-drain",
             "starling-kubernetes",
             "starling-kubernetes-baseline",
+            "starling-kubernetes-fast",
             "starling-package");
   }
 
@@ -158,6 +159,18 @@ class ProductFilesTest {
     assertThat(file).hasContent(settings);
   }
 
+  @ParameterizedTest
+  @CsvSource({"starling-package, 10.77.0.128, 32", "starling-fast, fd77::80, 128"})
+  void thePublishedStarlingAddsTheAddressItselfAndKeepsConnections(
+      String name, String ip, int length) throws IOException {
+    Product product = Product.of(HOME, name);
+    serviceIp = ip;
+    run(product, site(product, "n1").environment(), "prepare");
+
+    assertThat(ipCalls()).startsWith("addr del %s/%d dev lo".formatted(ip, length));
+    assertThat(folder.resolve("n1/starling.yaml")).content().contains("connections: {drain: 5m}");
+  }
+
   @Test
   void allNodesOfStarlingShareOneKey() throws IOException {
     Product starling = Product.of(HOME, "starling");
@@ -215,7 +228,8 @@ class ProductFilesTest {
   }
 
   private Site site(Product product, String node) {
-    return new Site(product, HOME, PLAN, node, new Namespace("none-" + node), folder, purpose);
+    return new Site(
+        product, HOME, PLAN, serviceIp, node, new Namespace("none-" + node), folder, purpose);
   }
 
   private void run(Product product, Map<String, String> environment, String action) {
