@@ -22,8 +22,9 @@ public final class ProbeWaits implements AutoCloseable {
   /** Starts to read on the card of {@code node}. The host has the address {@code mac}. */
   public ProbeWaits(Namespace node, String mac) {
     String filter =
-        "arp and ((ether dst %1$s and arp[7] == 1) or (ether src %1$s and arp[7] == 2))";
-    port = new RawPort(node, filter.formatted(mac), this::take);
+        "arp and ((ether dst %1$s and arp[7] == 1) or (ether src %1$s and arp[7] == 2))"
+            .formatted(mac);
+    port = new RawPort(node, filter, this::take);
   }
 
   /** Returns the waits that have ended, in milliseconds. */

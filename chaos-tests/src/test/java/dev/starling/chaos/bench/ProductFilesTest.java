@@ -167,7 +167,7 @@ class ProductFilesTest {
     serviceIp = ip;
     run(product, site(product, "n1").environment(), "prepare");
 
-    assertThat(ipCalls()).startsWith("addr del %s/%d dev lo".formatted(ip, length));
+    assertThat(ipCalls()).startsWith("addr del %s/%s dev lo".formatted(ip, length));
     assertThat(folder.resolve("n1/starling.yaml")).content().contains("connections: {drain: 5m}");
   }
 
