@@ -9,6 +9,9 @@ import java.nio.ByteBuffer;
 /**
  * The calls for sockets that Java lacks. After a failure, {@link Native#getLastError} has the error
  * number.
+ *
+ * <p>Lengths are {@code int}s, which the call widens to a {@code size_t}. JNA converts a {@link
+ * NativeLong} by reflection, which costs more than sending a frame.
  */
 public final class Libc {
   static {
@@ -29,17 +32,17 @@ public final class Libc {
 
   public static native int listen(int socket, int backlog);
 
-  public static native NativeLong send(int socket, byte[] data, NativeLong length, int flags);
+  public static native int send(int socket, byte[] data, int length, int flags);
 
-  public static native NativeLong sendto(
-      int socket, byte[] data, NativeLong length, int flags, byte[] to, int toLength);
+  public static native int sendto(
+      int socket, byte[] data, int length, int flags, byte[] to, int toLength);
 
-  public static native NativeLong recv(int socket, byte[] data, NativeLong length, int flags);
+  public static native int recv(int socket, byte[] data, int length, int flags);
 
-  public static native NativeLong recv(int socket, ByteBuffer data, NativeLong length, int flags);
+  public static native int recv(int socket, ByteBuffer data, int length, int flags);
 
-  public static native NativeLong recvfrom(
-      int socket, byte[] data, NativeLong length, int flags, byte[] from, int[] fromLength);
+  public static native int recvfrom(
+      int socket, byte[] data, int length, int flags, byte[] from, int[] fromLength);
 
   public static native int poll(int[] sockets, NativeLong count, int millis);
 

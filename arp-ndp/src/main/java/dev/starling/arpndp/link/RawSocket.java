@@ -2,7 +2,6 @@ package dev.starling.arpndp.link;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
-import com.sun.jna.NativeLong;
 import dev.starling.arpndp.libc.Libc;
 import dev.starling.arpndp.netlink.NetlinkSocket;
 import dev.starling.arpndp.wire.MacAddress;
@@ -116,20 +115,17 @@ public final class RawSocket implements AutoCloseable {
   }
 
   public void send(byte[] packet, byte[] to) throws IOException {
-    check(
-        Libc.sendto(descriptor, packet, new NativeLong(packet.length), 0, to, to.length)
-            .intValue());
+    check(Libc.sendto(descriptor, packet, packet.length, 0, to, to.length));
   }
 
   /** Returns the packet's length, or -1 if none waits. */
   public int receive(byte[] into) {
-    return Libc.recv(descriptor, into, new NativeLong(into.length), 0).intValue();
+    return Libc.recv(descriptor, into, into.length, 0);
   }
 
   /** As {@link #receive(byte[])}, and writes the sender's socket address into {@code from}. */
   public int receive(byte[] into, byte[] from) {
-    var length = new NativeLong(into.length);
-    return Libc.recvfrom(descriptor, into, length, 0, from, new int[] {from.length}).intValue();
+    return Libc.recvfrom(descriptor, into, into.length, 0, from, new int[] {from.length});
   }
 
   private static void check(int result) throws IOException {

@@ -77,7 +77,7 @@ public final class NetlinkSocket implements AutoCloseable {
 
   public void send(NetlinkRequestWriter request) throws NetlinkException {
     byte[] message = request.toBytes();
-    if (Libc.send(socket, message, new NativeLong(message.length), 0).longValue() < 0) {
+    if (Libc.send(socket, message, message.length, 0) < 0) {
       throw failure(Native.getLastError());
     }
   }
@@ -88,7 +88,7 @@ public final class NetlinkSocket implements AutoCloseable {
    */
   public int receive(ByteBuffer buffer) throws NetlinkException {
     buffer.clear();
-    int length = Libc.recv(socket, buffer, new NativeLong(buffer.capacity()), MSG_TRUNC).intValue();
+    int length = Libc.recv(socket, buffer, buffer.capacity(), MSG_TRUNC);
     if (length < 0 && Native.getLastError() != EAGAIN) {
       throw failure(Native.getLastError());
     }

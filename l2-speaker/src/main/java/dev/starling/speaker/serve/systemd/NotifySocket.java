@@ -1,7 +1,6 @@
 package dev.starling.speaker.serve.systemd;
 
 import com.sun.jna.Native;
-import com.sun.jna.NativeLong;
 import dev.starling.arpndp.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,8 +51,7 @@ final class NotifySocket implements SystemdNotifier.Sender {
       int socket = Libc.socket(AF_UNIX, SOCK_DGRAM_NONBLOCK_CLOEXEC, 0);
       check(socket);
       try {
-        var length = new NativeLong(data.length);
-        check(Libc.sendto(socket, data, length, MSG_NOSIGNAL, address, address.length).intValue());
+        check(Libc.sendto(socket, data, data.length, MSG_NOSIGNAL, address, address.length));
       } finally {
         Libc.close(socket);
       }
