@@ -2,15 +2,15 @@ package dev.starling.arpndp.responder;
 
 import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Reports the replies to a link's own probes. Each reply is reported, since each is awaited, but at
- * a bounded rate. Any thread may call {@link #expect}, and the capture thread reports.
+ * Reports the replies to a link's own probes: a few for each probe, and all at a bounded rate. Any
+ * thread may call {@link #expect}, and the capture thread reports.
  */
 final class LinkProbeReplies {
   /** Only replies from this many most recently probed targets are reported. */
@@ -19,11 +19,22 @@ final class LinkProbeReplies {
   /** Several times the rate at which a link is probed. */
   private static final int REPLIES_PER_SECOND = 200;
 
+  /**
+   * Several cards may answer one probe. With short timers a peer's host also answers hundreds of
+   * other probes each second, which would wake the event loop and use up the rate.
+   */
+  static final int REPLIES_PER_PROBE = 8;
+
   private static final long SURVEY_NANOS = 1_000_000_000L;
 
-  private record Targets(List<InetAddress> addresses, AddressIndex index) {
-    Targets(Collection<InetAddress> addresses) {
-      this(List.copyOf(addresses), new AddressIndex(addresses.toArray(InetAddress[]::new)));
+  /** A probed neighbour, and how many more of its replies are reported. */
+  private record Target(InetAddress address, AtomicInteger awaited) {}
+
+  private record Targets(List<Target> all, AddressIndex index) {
+    Targets(SequencedMap<InetAddress, Target> targets) {
+      this(
+          List.copyOf(targets.values()),
+          new AddressIndex(targets.keySet().toArray(InetAddress[]::new)));
     }
   }
 
@@ -31,7 +42,7 @@ final class LinkProbeReplies {
   private final LongSupplier clock;
   private final TokenBucket limit = new TokenBucket(REPLIES_PER_SECOND, TARGETS_MAX);
   private final TokenBucket surveyLimit = new TokenBucket(REPLIES_PER_SECOND, REPLIES_PER_SECOND);
-  private final SequencedSet<InetAddress> latest = new LinkedHashSet<>();
+  private final SequencedMap<InetAddress, Target> latest = new LinkedHashMap<>();
   private volatile Targets targets = new Targets(latest);
   private volatile boolean surveying;
   private volatile long surveyNanos;
@@ -41,12 +52,14 @@ final class LinkProbeReplies {
     this.clock = clock;
   }
 
-  synchronized void expect(InetAddress target) {
-    boolean known = latest.contains(target);
-    latest.addLast(target);
-    if (!known) {
+  synchronized void expect(InetAddress address) {
+    Target known = latest.get(address);
+    Target target = known == null ? new Target(address, new AtomicInteger()) : known;
+    target.awaited.set(REPLIES_PER_PROBE);
+    latest.putLast(address, target);
+    if (known == null) {
       if (latest.size() > TARGETS_MAX) {
-        latest.removeFirst();
+        latest.pollFirstEntry();
       }
       targets = new Targets(latest);
     }
@@ -80,10 +93,13 @@ final class LinkProbeReplies {
   }
 
   private void report(Targets now, int number, long mac) {
-    if (number != AddressIndex.ABSENT
+    Target target = number == AddressIndex.ABSENT ? null : now.all.get(number);
+    if (target != null
+        && target.awaited.get() > 0
         && MacAddress.isUnicast(mac)
         && limit.take(clock.getAsLong())) {
-      radar.probeAnswered(now.addresses.get(number), new MacAddress(mac));
+      target.awaited.decrementAndGet();
+      radar.probeAnswered(target.address, new MacAddress(mac));
     }
   }
 }

@@ -106,7 +106,7 @@ public final class Responder {
     return true;
   }
 
-  /** Reports later replies from {@code neighbour} to the {@link Radar}. */
+  /** Reports the next few replies from {@code neighbour} to the {@link Radar}. */
   public void expectReply(InetAddress neighbour) {
     replies.expect(neighbour);
   }

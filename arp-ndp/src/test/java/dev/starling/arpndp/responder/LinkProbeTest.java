@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,7 +58,30 @@ class LinkProbeTest {
     assertThat(replies).containsExactly(neighbour.getHostAddress() + " at " + PEER);
 
     IntStream.range(0, 1_000).forEach(_ -> respond(FramesToUs.answer(neighbour, PEER)));
-    assertThat(replies).as("a flood").hasSize(LinkProbeReplies.TARGETS_MAX);
+    assertThat(replies).as("a flood").hasSize(LinkProbeReplies.REPLIES_PER_PROBE);
+
+    for (int probe = 0; probe < 1_000; probe++) {
+      responder.expectReply(neighbour);
+      respond(FramesToUs.answer(neighbour, PEER));
+    }
+    assertThat(replies).as("a flood among many probes").hasSize(LinkProbeReplies.TARGETS_MAX);
+  }
+
+  @Test
+  void theRepliesToShortTimersLeaveRoomForThoseOfTheGateway() {
+    InetAddress owner = sourceOf(/* ipv6= */ false);
+    InetAddress gateway = InetAddress.ofLiteral("192.0.2.254");
+    responder.expectReply(owner);
+    for (int probe = 1; probe <= 500; probe++) {
+      nanos += 2_000_000;
+      respond(FramesToUs.answer(owner, PEER));
+      if (probe % 25 == 0) {
+        responder.expectReply(gateway);
+        respond(FramesToUs.answer(gateway, ReferenceTable.STRANGER));
+      }
+    }
+
+    assertThat(replies).filteredOn(it -> it.startsWith("192.0.2.254 ")).hasSize(20);
   }
 
   @ParameterizedTest
