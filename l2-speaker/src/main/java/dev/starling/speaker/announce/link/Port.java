@@ -16,6 +16,7 @@ import dev.starling.core.announce.l2.LinkAddresses;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.speaker.hostprobe.ProbingCard;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,6 +61,7 @@ public final class Port {
   private volatile List<InetAddress> gateways = List.of();
   private volatile List<InetAddress> routers = List.of();
   private volatile @Nullable AnnouncementFrames announcementFrames;
+  private volatile @Nullable ProbingCard probingCard;
   private volatile @Nullable Link link;
   private volatile String refusal = "";
   private volatile Deferral deferral = Deferral.NONE;
@@ -138,6 +140,7 @@ public final class Port {
     addresses = next;
     witnesses = others;
     answers.configure(next.ips(), others);
+    prepareProbes();
     prepareAnnouncements();
     Link open = link;
     if (open != null) {
@@ -159,6 +162,7 @@ public final class Port {
     LinkInfo before = info;
     info = next;
     seen = true;
+    prepareProbes();
     Link open = link;
     if (open != null && !(next.canBeOpened() && open.info().sameDevice(next))) {
       close();
@@ -381,11 +385,11 @@ public final class Port {
   /** Sends one probe, by broadcast if {@code to} is null. Any thread may call it. */
   void probe(InetAddress target, @Nullable MacAddress to) {
     Link open = link;
-    LinkInfo now = info;
-    MacAddress mac = now.mac();
-    if (open != null && mac != null) {
+    ProbingCard card = probingCard;
+    MacAddress mac = card == null ? null : card.mac();
+    if (open != null && card != null && mac != null) {
       responder().expectReply(target);
-      List<InetAddress> from = probeSources(now);
+      List<InetAddress> from = card.sources();
       (to == null
               ? WitnessProbe.frame(target, mac, from)
               : WitnessProbe.unicastFrame(target, to, mac, from))
@@ -393,12 +397,18 @@ public final class Port {
     }
   }
 
-  /** Excludes the service IPs: the neighbour would send such an IP's traffic to this node. */
-  List<InetAddress> probeSources(LinkInfo now) {
+  /** Returns null while the interface is absent. */
+  @Nullable ProbingCard probingCard() {
+    return probingCard;
+  }
+
+  /* No service IP is a source: the neighbour would send such an IP's traffic to this node. */
+  private void prepareProbes() {
+    LinkInfo now = info;
     SortedSet<ServiceIp> serviceIps = addresses.ips();
-    return sources(
-        now,
-        now.addresses().stream().filter(ip -> !serviceIps.contains(new ServiceIp(ip))).toList());
+    List<InetAddress> own =
+        now.addresses().stream().filter(ip -> !serviceIps.contains(new ServiceIp(ip))).toList();
+    probingCard = now.present() ? new ProbingCard(now.index(), now.mac(), sources(now, own)) : null;
   }
 
   void send(byte[] frame) {

@@ -1,7 +1,6 @@
 package dev.starling.speaker.announce.link;
 
 import dev.starling.arpndp.link.Link;
-import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Deferral;
 import dev.starling.arpndp.wire.MacAddress;
@@ -69,10 +68,7 @@ public final class PortTable implements LinkOutput {
   /** Returns a link that is present, for the probes of hosts. Any thread may call it. */
   public Optional<ProbingCard> probingCard(String name) {
     Port port = ports.get(name);
-    LinkInfo now = port == null ? null : port.info();
-    return port == null || now == null || !now.present()
-        ? Optional.empty()
-        : Optional.of(new ProbingCard(now.index(), now.mac(), port.probeSources(now)));
+    return Optional.ofNullable(port).map(Port::probingCard);
   }
 
   /** See {@link Link#frameAgeNanos}. */

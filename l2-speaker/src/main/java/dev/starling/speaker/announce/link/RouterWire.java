@@ -10,6 +10,7 @@ import dev.starling.core.announce.l2.RouterUpdate;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.NeighbourSocket;
 import dev.starling.netfilter.probe.RouterCapture;
+import dev.starling.speaker.hostprobe.ProbingCard;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -49,12 +50,11 @@ final class RouterWire implements RouterUpdate.Wire {
 
   @Override
   public void resolve() {
-    LinkInfo link = port.info();
-    MacAddress own = link.mac();
+    ProbingCard card = port.probingCard();
+    MacAddress own = card == null ? null : card.mac();
     try {
-      if (neighbours == null && own != null) {
-        neighbours =
-            new NeighbourSocket(link.index(), own, port.probeSources(link), router.isIpv6());
+      if (neighbours == null && card != null && own != null) {
+        neighbours = new NeighbourSocket(card.index(), own, card.sources(), router.isIpv6());
       }
       if (neighbours != null) {
         neighbours.ask(router, null);
