@@ -13,6 +13,7 @@ final class Blow implements AutoCloseable {
   private final String victim;
   private final List<Long> processIds;
   private final @Nullable Command command;
+  private boolean powerless;
 
   /** Prepares {@code fault} for the node {@code victim}. */
   Blow(Bed bed, BenchFault fault, String victim) {
@@ -44,7 +45,10 @@ final class Blow implements AutoCloseable {
       case POWEROFF, FIRSTCUT -> {
         // The cable first: a kernel without power sends no word about its closed ports.
         long nanos = fire(Network.cut(victim));
-        signalAll(Posix.SIGKILL);
+        // The processes end later. That takes the kernel milliseconds on the survivors' cores,
+        // which a real dead machine does not use.
+        signalAll(Posix.SIGSTOP);
+        powerless = true;
         yield nanos;
       }
       case APP -> bed.application(victim).kill();
@@ -64,6 +68,7 @@ final class Blow implements AutoCloseable {
         yield bed.installation().start(victim);
       }
       case POWEROFF -> {
+        endPowerless();
         bed.installation().awaitEnd(victim, processIds);
         bed.installation().site(victim).prepare();
         long nanos = bed.network().heal();
@@ -79,8 +84,16 @@ final class Blow implements AutoCloseable {
 
   @Override
   public void close() {
+    endPowerless();
     if (command != null) {
       command.close();
+    }
+  }
+
+  private void endPowerless() {
+    if (powerless) {
+      powerless = false;
+      signalAll(Posix.SIGKILL);
     }
   }
 
