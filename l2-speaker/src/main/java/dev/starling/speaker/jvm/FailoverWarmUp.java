@@ -163,7 +163,7 @@ final class FailoverWarmUp {
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
     queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS));
     queue.post(new Event.StallConfigured(3 * SETTLE_NANOS));
-    queue.post(new Event.DampingConfigured(false));
+    queue.post(new Event.DampingConfigured(true));
     if (features.early) {
       queue.post(new Event.ShortTimersConfigured(SHORT_TIMERS));
     }
@@ -248,6 +248,8 @@ final class FailoverWarmUp {
       FailoverWarmUp warmUp = new FailoverWarmUp(notifications, features, giveWay);
       for (int round = 0; round < ROUNDS; round++) {
         warmUp.failOver(/* crashes= */ round % 2 == 1);
+        // The first failover takes the paths of failback damping, which would then prevent others.
+        warmUp.queue.post(new Event.DampingConfigured(false));
         for (int cuts = 1; cuts < FAILOVERS_PER_ROUND; cuts++) {
           warmUp.install(warmUp.members);
           warmUp.cutOff();

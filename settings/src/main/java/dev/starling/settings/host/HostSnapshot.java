@@ -32,6 +32,16 @@ public record HostSnapshot(
     return addresses.getOrDefault(ip, List.of());
   }
 
+  /** Whether the link with this index has the IP. */
+  public boolean isOn(ServiceIp ip, int device) {
+    for (Address address : of(ip)) {
+      if (address.device() == device) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the addresses that a speaker has added. */
   public List<Address> managedAddresses(ServiceIp ip) {
     return of(ip).stream().filter(Address::managed).toList();

@@ -77,6 +77,14 @@ final class AddressKeeper {
 
   private record Failure(Kind kind, long nanos) {}
 
+  /** A standby first adds an address in a failover, where a lambda would take 1 ms to link. */
+  private record Addition(HostNetwork host, ManagedAddress address, int seconds) implements Change {
+    @Override
+    public void run() throws IOException {
+      host.add(address, seconds);
+    }
+  }
+
   /** A line for each of a thousand addresses would take CPU time from their announcements. */
   private final NoteLog changes = new NoteLog(LOG);
 
@@ -331,10 +339,9 @@ final class AddressKeeper {
     var places = new AddressPlaces(now, desired.cards());
     for (ServiceIp ip : desired.wanted()) {
       for (ManagedAddress address : places.of(ip)) {
-        boolean present = now.of(ip).stream().anyMatch(at -> at.device() == address.device());
-        if (!present
+        if (!now.isOn(ip, address.device())
             && !obstacles.containsKey(ip)
-            && attempt(ip, () -> host.add(address, desired.lifetimeSeconds()))) {
+            && attempt(ip, new Addition(host, address, desired.lifetimeSeconds()))) {
           added.add(address);
         }
       }

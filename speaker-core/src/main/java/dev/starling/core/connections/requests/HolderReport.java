@@ -166,7 +166,9 @@ public record HolderReport(
     int mode = ranks == null ? UNRANKED : ranks.isEmpty() ? ALL_ZERO : LISTED;
     out.put((byte) mode);
     if (mode == LISTED) {
-      sortedKeys().forEach(key -> out.put((byte) rank(key)));
+      for (int key : sortedKeys()) {
+        out.put((byte) rank(key));
+      }
     }
   }
 

@@ -425,10 +425,14 @@ public final class PeerHolders {
   /** Whether the IP's clients send to a host that has left, and shows no sign of life. */
   public boolean hasLostHost(ServiceIp ip, HostSilence silence) {
     int key = HolderReport.key(ip);
-    return !isHeld(ip)
-        && absent.stream()
-            .filter(it -> it.report.holds(key))
-            .anyMatch(it -> it.isDead() || !(it.exit == Exit.STALLED || silence.answers(it.node)));
+    // A stream's lambdas would be linked here, in the first failover.
+    for (var each : absent) {
+      if (each.report.holds(key)
+          && (each.isDead() || !(each.exit == Exit.STALLED || silence.answers(each.node)))) {
+        return !isHeld(ip);
+      }
+    }
+    return false;
   }
 
   /** Whether a member holds the IP. */
