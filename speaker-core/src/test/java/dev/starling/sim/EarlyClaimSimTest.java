@@ -61,6 +61,17 @@ record EarlyClaimSimTest(int intervalMillis, int timeoutMillis) {
         });
   }
 
+  @Test
+  void anEarlyClaimWaitsForNoAddress() {
+    simulate(
+        run -> {
+          run.cluster.addresses.lateMillis = 500;
+          run.cutPower();
+          run.cluster.runMillis(claimMillis());
+          assertThat(run.followed()).isNotEqualTo(run.owner);
+        });
+  }
+
   /** The next probe, the timeout, the last probe's wait, and the kernel's request. */
   private long claimMillis() {
     return timeoutMillis + 2L * intervalMillis + 12;

@@ -1,6 +1,7 @@
 package dev.starling.chaos.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -8,6 +9,7 @@ import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.kube.lab.Echo;
 import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -105,6 +107,20 @@ class EarlyClaimIT extends ServedCase {
       }
       assertThat(streams.broken()).as("broken connections").isZero();
     }
+  }
+
+  @Test
+  void aSuccessorThatStopsRemovesItsStandbyRule() {
+    String ip = lab.plan().serviceIps().getFirst();
+    await().until(() -> rulesOf(heir).contains(ip));
+
+    speaker(heir).signal(Posix.SIGTERM);
+
+    await().until(() -> rulesOf(heir).isBlank());
+  }
+
+  private String rulesOf(String node) {
+    return Command.run(lab.network().node(node).command(List.of("nft", "list", "ruleset")));
   }
 
   /** A wrong claim pauses the short timers, so this runs last. */

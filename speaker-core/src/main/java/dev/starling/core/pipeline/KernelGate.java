@@ -13,7 +13,8 @@ import java.util.Set;
 /**
  * Delays a step's effects until the kernel is ready. A claim waits for its forwarding rule, then
  * for its address. Messages to peers and new routes wait with it. A release or a withdrawal never
- * waits. The IPs of a primary also wait until its {@code onClaim} has succeeded.
+ * waits, and an early claim does not wait for its address. The IPs of a primary also wait until its
+ * {@code onClaim} has succeeded.
  *
  * <p>Suppose that an IP moves from n1 to n2. If n2 announced it at once, its kernel would drop the
  * first packets for lack of the address. With the address but without the rule, it would reset the

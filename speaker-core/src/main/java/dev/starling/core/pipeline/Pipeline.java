@@ -18,6 +18,7 @@ import dev.starling.membership.Observers;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a step over the {@link Parts}. The {@link Agenda} passes the event to its handlers. If no
@@ -45,6 +46,8 @@ public final class Pipeline {
    */
   private static final long SHORT_STEPS_NANOS = 10_000_000_000L;
 
+  private record Election(ElectionInputs inputs, Assignment result) {}
+
   private final DeferredReports deferred = new DeferredReports();
   private final Parts parts;
   private final StepContext step;
@@ -55,6 +58,7 @@ public final class Pipeline {
   /** When a timer next changes the inputs of the election, or NEVER. */
   private long electionNanos = Instants.NEVER;
 
+  private @Nullable Election lastElection;
   private boolean steady;
   private long fullStepNanos;
   private long fullSteps;
@@ -112,11 +116,19 @@ public final class Pipeline {
       step.listening().at(nowNanos);
       changed =
           changed || Instants.hasCome(electionNanos, nowNanos) || agenda.advance(nowNanos, out);
+      if (!changed && lastElection != null && parts.early.isAnyClaimDue(nowNanos)) {
+        claimEarly(lastElection, nowNanos, out);
+        return out.all();
+      }
       if (!changed && nowNanos - fullStepNanos < SHORT_STEPS_NANOS) {
         return out.all();
       }
     } else {
-      changed = changed || !isRunning() || Instants.hasCome(dueNanos(), nowNanos);
+      changed =
+          changed
+              || !isRunning()
+              || Instants.hasCome(dueNanos(), nowNanos)
+              || parts.early.isAnyClaimDue(nowNanos);
     }
     runStages(nowNanos, out);
     fullStepNanos = nowNanos;
@@ -125,6 +137,21 @@ public final class Pipeline {
     // once the stages have run without a cause, and have found nothing left to do.
     steady = !changed && (steady || out.isEmpty()) && areAllSteady(nowNanos);
     return out.all();
+  }
+
+  /**
+   * Runs only those stages that lead to the frames and the address of an early claim. A speaker
+   * that has rested needs milliseconds for a full step, and while it is steady, the last election
+   * still holds. The full step follows at once.
+   */
+  private void claimEarly(Election last, long nowNanos, StepEffects out) {
+    Assignment assignment = parts.early.addTo(last.result, last.inputs, nowNanos, out);
+    gate.withhold(assignment, last.inputs, nowNanos, out);
+    parts.l2.emit(assignment, nowNanos, out);
+    gate.complete(nowNanos, out);
+    fullSteps++;
+    steady = false;
+    electionNanos = nowNanos;
   }
 
   /** Runs the stages of a full step without an event. After a short step they have no effect. */
@@ -217,6 +244,7 @@ public final class Pipeline {
             parts.quorums.expiryNanos(inputs.quorum()),
             inputs.described() ? Instants.NEVER : step.descriptionsDueNanos());
     Assignment elected = parts.ownership.elect(inputs, parts.rules(), nowNanos, out);
+    lastElection = new Election(inputs, elected);
     return parts.early.addTo(elected, inputs, nowNanos, out);
   }
 

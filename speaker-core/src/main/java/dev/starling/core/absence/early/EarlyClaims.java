@@ -137,8 +137,18 @@ public final class EarlyClaims implements Part, FieldSource {
                     it.linkPolicy().toleratesTwoOwners(service)
                         && !it.placement().takeover(service.name()).waits());
     on.report(Event.HostsProbed.class, (_, now, out) -> probed(now, out));
-    on.report(Event.ProbeAnswered.class, (_, now, out) -> judge(now, out));
-    on.report(Event.MessageReceived.class, this::received);
+    on.report(
+        Event.ProbeAnswered.class,
+        (_, now, out) -> {
+          seekOpinions(now, out);
+          return false;
+        });
+    on.report(
+        Event.MessageReceived.class,
+        (it, now, out) -> {
+          received(it, now, out);
+          return false;
+        });
     on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && announcedByAnother(it));
   }
 
@@ -152,20 +162,22 @@ public final class EarlyClaims implements Part, FieldSource {
         refuted = true;
       }
     }
-    return judge(nowNanos, out) || refuted;
+    seekOpinions(nowNanos, out);
+    return refuted;
   }
 
-  /** Returns whether a claim is due. */
-  private boolean judge(long nowNanos, StepEffects out) {
+  private void seekOpinions(long nowNanos, StepEffects out) {
     for (OwnerWatch watch : watches.all()) {
       if (!claims.containsKey(watch.host.node())) {
         watches.seekOpinion(watch, nowNanos, out);
       }
     }
-    return isAnyClaimDue(nowNanos);
   }
 
-  private boolean isAnyClaimDue(long nowNanos) {
+  /**
+   * Whether the next {@link #addTo} begins a claim. The handlers do not report that as a change.
+   */
+  public boolean isAnyClaimDue(long nowNanos) {
     for (OwnerWatch watch : watches.all()) {
       if (isClaimDue(watch, nowNanos)) {
         return true;
@@ -178,13 +190,12 @@ public final class EarlyClaims implements Part, FieldSource {
     return watch.isDead(nowNanos) && !claims.containsKey(watch.host.node());
   }
 
-  private boolean received(Event.MessageReceived it, long nowNanos, StepEffects out) {
+  private void received(Event.MessageReceived it, long nowNanos, StepEffects out) {
     switch (it.message()) {
       case PeerMessage.SilenceQuestion question -> asked(it.from(), question, nowNanos, out);
       case PeerMessage.SilenceConfirmed opinion -> watches.confirmed(opinion, nowNanos);
       case null, default -> {}
     }
-    return isAnyClaimDue(nowNanos);
   }
 
   private void asked(

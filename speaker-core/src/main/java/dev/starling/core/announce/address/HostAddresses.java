@@ -232,8 +232,9 @@ public final class HostAddresses implements RoutinePart {
     stale |= !awaitingRules.equals(unforwarded);
     unforwarded = awaitingRules;
     if (next.election() != assignment.election()) {
+      // An early claim does not wait, because the packets that go to a dead host are lost anyway.
       SortedSet<ServiceIp> owned = new TreeSet<>(managed.keySet());
-      owned.removeIf(ip -> !next.served().containsKey(ip));
+      owned.removeIf(ip -> !next.owned().containsKey(ip));
       gate.retain(owned);
       owned.removeIf(ip -> assignment.served().containsKey(ip) || isAnswered(ip));
       gate.claim(owned);
