@@ -114,7 +114,7 @@ class EarlyClaimIT extends ServedCase {
     String ip = lab.plan().serviceIps().getFirst();
     await().until(() -> rulesOf(heir).contains(ip));
 
-    speaker(heir).signal(Posix.SIGTERM);
+    speaker(heir).end(Posix.SIGTERM);
 
     await().until(() -> rulesOf(heir).isBlank());
   }
