@@ -350,13 +350,13 @@ spec:
             description: Somebody forges or repeats them, or another cluster or version speaks here.
             runbook_url: docs/guides/alerts.md#starlingforgeddatagrams
         - alert: StarlingClocksDiffer
-          expr: rate(starling_datagrams_dropped_total{reason="stale"}[5m]) > 0
+          expr: starling_problems{cause="clock_offset"} > 0
           for: 5m
           labels:
             severity: warning
           annotations:
             summary: A clock is more than a minute off the clock of {{ $labels.node }}
-            description: Speakers cannot meet again once one of them restarts. Mend the clocks.
+            description: A speaker of release 0.5 cannot rejoin after a restart. Upgrade it, or mend the clocks.
             runbook_url: docs/guides/alerts.md#starlingclocksdiffer
         - alert: StarlingKeyLag
           # An older key in the key file has few holders by design: one common key is enough.

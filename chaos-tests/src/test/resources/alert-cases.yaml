@@ -404,14 +404,14 @@ tests:
   - name: a clock is off
     interval: 1m
     input_series:
-      - series: 'starling_datagrams_dropped_total{node="n1", reason="stale"}'
-        values: 0x4 0+60x10 600x10
+      - series: 'starling_problems{node="n1", cause="clock_offset", peer="n2"}'
+        values: 0x4 1x10 0x10
     alert_rule_test:
       - {alertname: StarlingClocksDiffer, eval_time: 9m, exp_alerts: []}
       - alertname: StarlingClocksDiffer
         eval_time: 13m
         exp_alerts:
-          - exp_labels: {severity: warning, node: n1, reason: stale}
+          - exp_labels: {severity: warning, node: n1, cause: clock_offset, peer: n2}
             exp_annotations: {summary: 'A clock is more than a minute off the clock of n1'}
       - {alertname: StarlingClocksDiffer, eval_time: 22m, exp_alerts: []}
 

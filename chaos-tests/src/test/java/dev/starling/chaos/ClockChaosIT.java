@@ -6,6 +6,7 @@ import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,7 +87,6 @@ class ClockChaosIT extends ChaosCase {
   void theOwnersWallClockMayBeSetWhileItRuns(int seconds) {
     Watch watch = Watch.start(lab);
     setClock(owner, seconds);
-    // Whoever is heard for the first time is refused with such a clock, and a new key is new, too.
     keys.give(nodes, SpeakerFiles.newKey());
     Patience.pause(1_000);
     setClock(owner, 0);
@@ -115,6 +115,18 @@ class ClockChaosIT extends ChaosCase {
   @Test
   void aFailoverWorksWhileTheHeirsWallClockIsAhead() {
     aFailoverWorksWhileTheHeirsWallClockIsWrong(SECONDS_AN_HOUR);
+  }
+
+  @Test
+  void aSpeakerThatStartsWithAClockADayBehindJoins() {
+    setClock(heir, -24 * SECONDS_AN_HOUR);
+    Watch watch = Watch.start(lab);
+
+    restart(heir, Posix.SIGKILL);
+
+    Steadiness.await(lab);
+    watch.nothingLost().onlyFrom(owner);
+    setClock(heir, 0);
   }
 
   /** What the speaker takes for the present, in seconds: the pages that it serves tell it. */

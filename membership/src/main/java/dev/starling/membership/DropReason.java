@@ -16,7 +16,7 @@ public enum DropReason {
   OWN,
   /** Sealed with a key that this speaker does not have. */
   UNKNOWN_KEY,
-  /** The first of its session, but its time is more than a minute off. */
+  /** From a session that has not been proven fresh. */
   STALE,
   /** Too many new sessions within a second, or at once. */
   TOO_MANY_SESSIONS,
@@ -35,7 +35,7 @@ public enum DropReason {
       case BAD_VERSION -> "of another protocol";
       case OWN -> "sent by this speaker itself";
       case UNKNOWN_KEY -> "with an unknown key or cluster name";
-      case STALE -> "with a time more than 60 s off";
+      case STALE -> "from a speaker that has not proven them fresh";
       case TOO_MANY_SESSIONS -> "over the limit of new sessions";
       case BAD_TAG -> "altered or forged";
       case REPLAY -> "repeated or too late";

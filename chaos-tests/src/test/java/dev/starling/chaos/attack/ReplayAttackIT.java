@@ -127,10 +127,9 @@ class ReplayAttackIT extends AttackCase {
   }
 
   @Test
-  void afterAMinuteAnEarlierLifeIsNotEvenTried() {
+  void aRestartedSpeakerRefusesThePeersEarlierLife() {
     List<Datagram> said = from(talker, to(third, overheardFor(RECORD_MILLIS)));
     replace(talker);
-    Patience.pause(61_000);
     replace(third);
     Watch watch = Watch.start(lab);
 

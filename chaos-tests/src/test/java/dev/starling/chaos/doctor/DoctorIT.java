@@ -139,7 +139,7 @@ final class DoctorIT {
     List<String> late = inside(third, "env", "LD_PRELOAD=" + Needs.fakeTime(), "FAKETIME=-300");
     late.addAll(List.of("FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"));
     Diagnosis drifted = Diagnosis.of(late, edited("node: " + third, "node: typo"));
-    drifted.has("peer-clock", "failure", owner, "ahead of");
+    drifted.has("peer-clock", "warning", owner, "ahead of");
     drifted.has("settings", "failure", "calls itself \"typo\"");
     drifted.passes("peer-key");
 

@@ -90,6 +90,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.HELD_IPS + " has the primaries");
     lines.add("field " + FieldCodec.PRIMARIES + " has the roles, terms and votes");
     lines.add("field " + FieldCodec.EARLY_CLAIMS + " has the wrong early claims");
+    lines.add("field " + FieldCodec.MOVES + " has the moved services");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 

@@ -14,7 +14,7 @@ final class Messages {
 
   private static final String HINT = " These datagrams are not authenticated, so this is a hint.";
   private static final String SET_CLOCKS =
-      "Synchronize both clocks with NTP; `timedatectl` shows which one is wrong.";
+      "Upgrade that host, or synchronize both clocks with NTP.";
   private static final String SAME_KEY = "Put the same key into the key file of both hosts";
   private static final String SAME_CLUSTER = "set the same `cluster` on both hosts";
 
@@ -55,10 +55,11 @@ final class Messages {
     return clock(peer, aheadSeconds, "the two speakers will not find each other after a restart.");
   }
 
+  // For 0.5 members: later releases compare no clocks.
   private static PeerProblem clock(Peer peer, int aheadSeconds, String consequence) {
     return Cause.CLOCK_OFFSET.about(
         peer.node(),
-        "The clock of %s is %s %s this host's; the limit is %s s, so %s"
+        "The clock of %s is %s %s this host's; the limit with release 0.5 is %s s, so %s"
             .formatted(
                 named(peer),
                 span(Duration.ofSeconds(aheadSeconds).abs()),

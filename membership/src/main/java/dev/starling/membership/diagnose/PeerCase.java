@@ -135,7 +135,7 @@ final class PeerCase {
   }
 
   /**
-   * Reports a peer whose clock is too far off. It may still be a member, because the time is
+   * Reports a 0.5 peer whose clock is too far off. It may still be a member, because the time is
    * checked only in the first datagram of a process.
    */
   private Optional<PeerProblem> clockProblem() {

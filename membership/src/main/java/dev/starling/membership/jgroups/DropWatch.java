@@ -29,7 +29,7 @@ final class DropWatch {
       // counts them by reason. A few are normal during a key rotation. If a peer's datagrams are
       // refused all the time, that peer cannot join the group.
       // Remedy: If the line recurs, run `starling doctor`. Give all nodes the same key, `cluster`
-      // and `peers`, and keep their clocks in sync.
+      // and `peers`, and open the UDP port in both directions.
       LOG.warn("datagrams refused since the last such line: {}", rises);
       logged = drops;
       loggedNanos = nowNanos;

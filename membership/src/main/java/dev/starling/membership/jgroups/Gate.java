@@ -13,10 +13,12 @@ import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import dev.starling.membership.seal.FrameHeader;
 import dev.starling.membership.seal.FrameRoute;
+import dev.starling.membership.seal.Freshness;
 import dev.starling.membership.seal.Opened;
 import dev.starling.membership.seal.Opener;
 import dev.starling.membership.seal.Sealer;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -28,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
@@ -46,6 +49,7 @@ final class Gate {
 
   private final Sealer sealer;
   private final Opener opener;
+  private final Freshness freshness;
   private final ExpectedHosts hosts;
   private final IpAddress self;
   private final boolean onlyExpected;
@@ -85,6 +89,8 @@ final class Gate {
     this.onChange = onChange;
     sealer = new Sealer(session, config.cluster());
     opener = new Opener(session, config.cluster());
+    freshness =
+        new Freshness(session, sealer, opener, System.nanoTime(), () -> drop(DropReason.STALE));
     this.hosts = hosts;
     self = new IpAddress(config.bind().getAddress(), config.bind().getPort());
     onlyExpected = config.policy().onlyExpected();
@@ -114,6 +120,7 @@ final class Gate {
     int newest = ring.newest().id();
     long seconds = System.currentTimeMillis() / 1000;
     sealed.add(keys.size());
+    freshness.beforeSealing(System.nanoTime());
     if (keys.size() == 1) {
       return List.of(sealer.seal(keys.get(0), newest, seconds, route, data, offset, length));
     }
@@ -133,8 +140,14 @@ final class Gate {
         : Rotation.sealingKeys(current, source(destination).map(Source::heard));
   }
 
-  /** Returns the payload of an authentic datagram, and counts any other datagram. */
-  Optional<byte[]> open(IpAddress source, byte[] datagram, int offset, int length) {
+  /**
+   * Returns the payloads that this datagram delivers: its own, or those that have waited for it as
+   * the proof of their session. It counts each refused datagram.
+   *
+   * @param reply gets a datagram to seal and send to {@code source}
+   */
+  List<byte[]> open(
+      IpAddress source, byte[] datagram, int offset, int length, Consumer<byte[]> reply) {
     long nowNanos = System.nanoTime();
     if (!isAdmitted(source)) {
       if (FrameHeader.peek(datagram, offset, length).isPresent()) {
@@ -144,13 +157,13 @@ final class Gate {
     }
     if (length == CrashHint.PROBE_LENGTH) {
       portProbes.increment();
-      return Optional.empty();
+      return List.of();
     }
     Optional<ClusterNotice> notice = ClusterNotice.decode(datagram, offset, length);
     if (notice.isPresent()) {
       evidence.noticed(source.getIpAddress(), notice.get(), nowNanos);
       onChange.run();
-      return Optional.empty();
+      return List.of();
     }
     long seconds = System.currentTimeMillis() / 1000;
     Sender known = sources.get(source);
@@ -164,19 +177,30 @@ final class Gate {
         evidence.refused(JGroupsAddresses.socket(source), reason, ahead, nowNanos);
         yield drop(reason);
       }
-      case Opened.Frame(FrameHeader header, byte[] data) -> {
-        opened.increment();
-        // A diagnostic datagram must not update the sender's record, which decides keys and
-        // retransmissions.
-        if (Inquiry.isMarked(data)) {
-          onChange.run();
-        } else {
-          Heard heard = new Heard(header.newestId(), header.keyId());
-          recordSource(source, known, new Source(heard, header.secondsAheadOf(seconds), nowNanos));
+      case Opened.Frame frame when Inquiry.isMarked(frame.data()) -> openInquiry(source, frame);
+      case Opened.Frame frame -> {
+        List<byte[]> payloads = new ArrayList<>(1);
+        for (Opened.Frame each : freshness.take(frame, nowNanos, reply)) {
+          opened.increment();
+          recordSource(source, each.header(), seconds, nowNanos);
+          payloads.add(each.data());
         }
-        yield Optional.of(data);
+        yield payloads;
       }
     };
+  }
+
+  /**
+   * An inquiry must also diagnose a path on which no challenge returns, so it needs no proof unless
+   * it concerns a member. It decides nothing, and does not update the sender's record.
+   */
+  private List<byte[]> openInquiry(IpAddress source, Opened.Frame frame) {
+    if (!frame.proven() && memberAddresses.contains(source.getIpAddress())) {
+      return drop(DropReason.STALE);
+    }
+    opened.increment();
+    onChange.run();
+    return List.of(frame.data());
   }
 
   /** Opens a datagram that has arrived at the inquiry socket {@code local}, and records it. */
@@ -225,10 +249,10 @@ final class Gate {
     return true;
   }
 
-  private Optional<byte[]> drop(DropReason reason) {
+  private List<byte[]> drop(DropReason reason) {
     drops.computeIfAbsent(reason, fresh -> new LongAdder()).increment();
     onChange.run();
-    return Optional.empty();
+    return List.of();
   }
 
   private void addSource(IpAddress source, Source first) {
@@ -241,7 +265,11 @@ final class Gate {
     }
   }
 
-  private void recordSource(IpAddress source, @Nullable Sender known, Source latest) {
+  private void recordSource(IpAddress source, FrameHeader header, long seconds, long nowNanos) {
+    // For 0.5 members: only their clocks matter.
+    int aheadSeconds = header.reliesOnClock() ? header.secondsAheadOf(seconds) : 0;
+    var latest = new Source(new Heard(header.newestId(), header.keyId()), aheadSeconds, nowNanos);
+    Sender known = sources.get(source);
     if (known == null) {
       addSource(source, latest);
       return;
@@ -337,6 +365,7 @@ final class Gate {
 
   /** The number of dropped datagrams for every reason, including zeros. */
   SortedMap<DropReason, Long> drops() {
+    freshness.expire(System.nanoTime());
     SortedMap<DropReason, Long> sums = new TreeMap<>();
     for (DropReason reason : DropReason.values()) {
       sums.put(reason, 0L);

@@ -120,17 +120,23 @@ class SealedTransport extends UDP {
   /** Returns the signal in a datagram of the {@link HeartbeatSocket}, or null. */
   SignalEnvelope.@Nullable Received openRoutine(IpAddress source, byte[] datagram, int length) {
     SignalEnvelope known = envelope;
-    byte[] data = open(source, datagram, 0, length).orElse(null);
-    SignalEnvelope.Received signal = known == null || data == null ? null : known.read(data);
+    List<byte[]> data = open(source, datagram, 0, length);
+    SignalEnvelope.Received signal =
+        known == null || data.isEmpty() ? null : known.read(data.getLast());
     return signal == null
             || gate.refuseIfMisnamed(JGroupsAddresses.address(signal.from()), source, view)
         ? null
         : signal;
   }
 
-  private Optional<byte[]> open(IpAddress source, byte[] datagram, int offset, int length) {
+  private List<byte[]> open(IpAddress source, byte[] datagram, int offset, int length) {
     int mark = length > FrameHeader.OVERHEAD && datagram[offset] == HeartbeatSocket.MARK ? 1 : 0;
-    return gate.open(source, datagram, offset + mark, length - mark);
+    return gate.open(
+        source,
+        datagram,
+        offset + mark,
+        length - mark,
+        reply -> sealAndSend(source, reply, 0, reply.length));
   }
 
   /** Hands a signal straight to the detector; returns false if {@code data} is anything else. */
@@ -162,7 +168,9 @@ class SealedTransport extends UDP {
   @Override
   public void receive(Address sender, byte[] datagram, int offset, int length) {
     if (sender instanceof IpAddress source) {
-      open(source, datagram, offset, length).ifPresent(data -> deliver(source, data));
+      for (byte[] data : open(source, datagram, offset, length)) {
+        deliver(source, data);
+      }
     }
   }
 

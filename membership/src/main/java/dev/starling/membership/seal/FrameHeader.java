@@ -12,7 +12,7 @@ import javax.crypto.spec.GCMParameterSpec;
  * @param keyId the key that sealed the frame
  * @param session a random number that the sender's process draws at its start
  * @param unixSeconds when the frame was sealed, modulo 2^32
- * @param counter starts at 1, and never repeats in a session
+ * @param counter rises with each frame of a session
  * @param newestId the sender's newest key
  */
 public record FrameHeader(int keyId, long session, int unixSeconds, long counter, int newestId) {
@@ -27,6 +27,12 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
 
   /** The longest frame that is sent or accepted, in bytes. */
   public static final int FRAME_LENGTH_MAX = 32_768;
+
+  /**
+   * Where the counter of a session begins. Release 0.5 begins at 0, and accepts any counter, so a
+   * counter shows under the tag whether its sender responds to challenges.
+   */
+  static final long COUNTER_BASE = 1L << 62;
 
   /** The first byte of every frame. */
   static final byte VERSION = 1;
@@ -52,6 +58,12 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
   /** Returns by how many seconds the sender's clock was ahead of {@code nowUnixSeconds}. */
   public int secondsAheadOf(long nowUnixSeconds) {
     return unixSeconds - (int) nowUnixSeconds;
+  }
+
+  // For 0.5 members: only their clock can show that a session is fresh.
+  /** Whether the sender responds to no challenge. */
+  public boolean reliesOnClock() {
+    return counter < COUNTER_BASE;
   }
 
   /** Writes the header to the start of {@code frame}. */

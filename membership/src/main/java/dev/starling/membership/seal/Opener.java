@@ -17,7 +17,7 @@ import javax.crypto.SecretKey;
  * cheap checks come first, so that a flood costs little. Thread-safe.
  */
 public final class Opener {
-  /** How far a sender's clock may differ from this host's, at the first frame of its session. */
+  /** How far the clock of a 0.5 speaker may differ from this host's, when their sessions meet. */
   public static final long CLOCK_TOLERANCE_SECONDS = 60;
 
   private final long ownSession;
@@ -48,12 +48,17 @@ public final class Opener {
     sessions.retainKeys(id -> ring.find(id).isPresent());
   }
 
+  /** Records that a session is live, and that its frames above this counter are fresh. */
+  void prove(long session, long floor) {
+    sessions.prove(session, floor);
+  }
+
   /**
    * Opens the {@code length} bytes at {@code offset}.
    *
    * @param ring the accepted keys
    * @param route the datagram's source and destination
-   * @param unixSeconds the wall clock, to judge the first frame of a session
+   * @param unixSeconds the wall clock, to judge the first frame of a 0.5 speaker
    * @param nowNanos the monotonic clock, for the rate limit and to expire idle sessions
    */
   public Opened open(
@@ -136,13 +141,13 @@ public final class Opener {
       return Optional.of(DropReason.REPLAY);
     }
     if (earlier.isPresent()) {
-      // The session is known under another key, so the counter shows the frame's age better than
-      // the clocks do. A rotation thus succeeds despite a drifted clock or a flood of forged
-      // sessions.
+      // The session is known under another key, so the counter shows the frame's age. A rotation
+      // thus succeeds despite a flood of forged sessions.
       boolean recent = header.counter() > earlier.get().window.highest() - ReplayWindow.WIDTH;
       return recent ? Optional.empty() : Optional.of(DropReason.REPLAY);
     }
-    int differenceSeconds = header.secondsAheadOf(unixSeconds);
+    // For 0.5 members: they respond to no challenge.
+    int differenceSeconds = header.reliesOnClock() ? header.secondsAheadOf(unixSeconds) : 0;
     if (Math.abs((long) differenceSeconds) > CLOCK_TOLERANCE_SECONDS) {
       return Optional.of(DropReason.STALE);
     }
@@ -179,10 +184,12 @@ public final class Opener {
     if (session.isEmpty()) {
       return new Opened.Dropped(DropReason.TOO_MANY_SESSIONS);
     }
-    if (!session.get().window.accept(header.counter())) {
+    Long floor = sessions.floorOf(header.session());
+    if ((floor != null && header.counter() <= floor)
+        || !session.get().window.accept(header.counter())) {
       return new Opened.Dropped(DropReason.REPLAY);
     }
     session.get().touch(nowNanos);
-    return new Opened.Frame(header, data);
+    return new Opened.Frame(header, data, floor != null || header.reliesOnClock());
   }
 }

@@ -17,7 +17,7 @@ public final class Sealer {
 
   private final long session;
   private final byte[] cluster;
-  private final AtomicLong counter = new AtomicLong();
+  private final AtomicLong counter;
   private final ConcurrentHashMap<MasterKey, SecretKey> sessionKeys = new ConcurrentHashMap<>();
   private final CipherPool ciphers = new CipherPool();
 
@@ -28,6 +28,12 @@ public final class Sealer {
    * @param cluster the cluster's name
    */
   public Sealer(long session, String cluster) {
+    this(session, cluster, FrameHeader.COUNTER_BASE);
+  }
+
+  /** Lets a test begin at another counter. */
+  Sealer(long session, String cluster, long base) {
+    counter = new AtomicLong(base);
     this.session = session;
     this.cluster = cluster.getBytes(StandardCharsets.UTF_8);
   }
@@ -66,6 +72,11 @@ public final class Sealer {
       ciphers.put(session, cipher);
     }
     return frame;
+  }
+
+  /** Returns the counter of the last frame. */
+  long counter() {
+    return counter.get();
   }
 
   private SecretKey sessionKey(MasterKey key) {

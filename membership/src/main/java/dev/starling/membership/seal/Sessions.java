@@ -7,19 +7,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions from which authentic frames have come, one for each key and sender. Only a sender
- * with the key can add one. An idle session is forgotten only when its frames are too old to pass
- * the clock check.
+ * with the key can add one. A session that has been forgotten must be proven again.
  */
 final class Sessions {
   /** The most sessions kept: four incarnations of a thousand speakers, under two keys. */
   static final int KEPT_MAX = 8192;
 
   /**
-   * How long a session must be idle before it may be forgotten: over twice the clock tolerance of
-   * {@link Opener}, so that its replayed frames are refused as stale.
+   * How long a session must be idle before it may be forgotten. Its replayed frames are then too
+   * old for a new proof, and for the clock tolerance of {@link Opener}.
    */
   static final long IDLE_NANOS = 121_000_000_000L;
 
@@ -31,6 +31,10 @@ final class Sessions {
 
   private final Map<Id, Session> sessions = new ConcurrentHashMap<>();
   private final Map<Long, Session> bySender = new ConcurrentHashMap<>();
+
+  /** For each proven sender, the highest counter that was too old at the time of the proof. */
+  private final Map<Long, Long> floors = new ConcurrentHashMap<>();
+
   private int tries = TRIES_MAX;
   private long triesSinceNanos;
 
@@ -91,6 +95,17 @@ final class Sessions {
     return Optional.ofNullable(bySender.get(session));
   }
 
+  /** Returns null unless the sender has responded to a challenge. */
+  @Nullable Long floorOf(long session) {
+    return floors.get(session);
+  }
+
+  synchronized void prove(long session, long floor) {
+    if (bySender.containsKey(session)) {
+      floors.putIfAbsent(session, floor);
+    }
+  }
+
   /**
    * Takes one key derivation from the budget for frames of unknown sessions, and returns false if
    * none is left. A flood of forged frames must not cost more than a hundredth of a core. The
@@ -146,6 +161,7 @@ final class Sessions {
     sessions.forEach(
         (id, session) -> kept.merge(id.session(), session, Session::withHigherCounter));
     bySender.keySet().retainAll(kept.keySet());
+    floors.keySet().retainAll(kept.keySet());
     bySender.putAll(kept);
   }
 }

@@ -11,9 +11,9 @@ import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ final class GateTest {
   @Test
   void whatOneSealsTheOtherOpens() {
     assertThat(exchange(gateA, A, gateB, B)).isEqualTo(1);
-    assertThat(gateA.sealed()).isEqualTo(1);
+    assertThat(gateA.sealed()).as("with the response to the challenge").isEqualTo(2);
     assertThat(gateB.opened()).isEqualTo(1);
     assertThat(gateB.source(A)).isPresent();
   }
@@ -78,9 +78,9 @@ final class GateTest {
 
   @Test
   void aStrangersDatagramIsNotReadAndAKnockIsNoAttack() {
-    assertThat(gateB.open(STRANGER, DATA, 0, DATA.length)).isEmpty();
+    assertThat(gateB.open(STRANGER, DATA, 0, DATA.length, _ -> {})).isEmpty();
     assertThat(gateB.drops()).containsEntry(DropReason.UNEXPECTED_SOURCE, 1L);
-    assertThat(gateB.open(A, new byte[1], 0, 1)).isEmpty();
+    assertThat(gateB.open(A, new byte[1], 0, 1, _ -> {})).isEmpty();
     assertThat(gateB.portProbes()).isEqualTo(1);
     assertThat(gateB.drops()).containsEntry(DropReason.TOO_SHORT, 0L);
   }
@@ -89,19 +89,19 @@ final class GateTest {
   void whatIsForOneIsNotReadByAnotherAndNotInAnothersName() {
     Gate gateC = gate(STRANGER, Cluster.ring(1), 3);
     byte[] frame = gateA.seal(B, DATA, 0, DATA.length).getFirst();
-    assertThat(gateC.open(A, frame, 0, frame.length)).isEmpty();
+    assertThat(gateC.open(A, frame, 0, frame.length, _ -> {})).isEmpty();
     assertThat(gateC.drops()).containsEntry(DropReason.BAD_TAG, 1L);
     gateB.members(List.of(STRANGER));
-    assertThat(gateB.open(STRANGER, frame, 0, frame.length)).isEmpty();
+    assertThat(gateB.open(STRANGER, frame, 0, frame.length, _ -> {})).isEmpty();
     assertThat(gateB.drops()).containsEntry(DropReason.BAD_TAG, 1L);
     assertThat(gateB.source(STRANGER)).isEmpty();
-    assertThat(gateB.open(A, frame, 0, frame.length)).isPresent();
+    assertThat(deliver(frame, gateA, A, gateB, B)).isEqualTo(1);
   }
 
   @Test
   void aMemberIsReadEvenWhereNobodyExpectsIt() {
     gateB.members(List.of(STRANGER));
-    assertThat(gateB.open(STRANGER, DATA, 0, DATA.length)).isEmpty();
+    assertThat(gateB.open(STRANGER, DATA, 0, DATA.length, _ -> {})).isEmpty();
     assertThat(gateB.drops())
         .containsEntry(DropReason.UNEXPECTED_SOURCE, 0L)
         .containsEntry(DropReason.TOO_SHORT, 1L);
@@ -110,8 +110,20 @@ final class GateTest {
   private static int exchange(Gate from, IpAddress source, Gate to, IpAddress destination) {
     int taken = 0;
     for (byte[] frame : from.seal(destination, DATA, 0, DATA.length)) {
-      Optional<byte[]> opened = to.open(source, frame, 0, frame.length);
-      taken += opened.isPresent() ? 1 : 0;
+      taken += deliver(frame, from, source, to, destination);
+    }
+    return taken;
+  }
+
+  /** Returns how many payloads a frame and the handshake that it causes have delivered. */
+  private static int deliver(
+      byte[] frame, Gate from, IpAddress source, Gate to, IpAddress destination) {
+    List<byte[]> replies = new ArrayList<>();
+    int taken = to.open(source, frame, 0, frame.length, replies::add).size();
+    for (byte[] reply : replies) {
+      for (byte[] back : to.seal(source, reply, 0, reply.length)) {
+        taken += deliver(back, to, destination, from, source);
+      }
     }
     return taken;
   }

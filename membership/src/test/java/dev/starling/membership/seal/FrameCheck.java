@@ -44,7 +44,7 @@ final class FrameCheck {
     if (!untouched) {
       Opened later = open(opener, honest);
       boolean letIn =
-          later instanceof Opened.Frame(FrameHeader header, byte[] data)
+          later instanceof Opened.Frame(FrameHeader header, byte[] data, _)
               && Arrays.equals(data, DATA)
               && header.newestId() == KEY.id();
       require(letIn, datagram, "followed by an honest frame, which is " + later);
@@ -59,9 +59,9 @@ final class FrameCheck {
     require(frame.length == data.length + FrameHeader.OVERHEAD, data, "of another length");
     Opened opened = open(new Opener(OWN_SESSION, CLUSTER), frame);
     boolean same =
-        opened instanceof Opened.Frame(FrameHeader header, byte[] out)
+        opened instanceof Opened.Frame(FrameHeader header, byte[] out, _)
             && Arrays.equals(out, data)
-            && header.equals(new FrameHeader(KEY.id(), 5, (int) FrameTest.NOW, 1, 7));
+            && header.equals(new FrameHeader(KEY.id(), 5, (int) FrameTest.NOW, (1L << 62) + 1, 7));
     require(same, data, "out as " + opened);
   }
 
@@ -105,7 +105,9 @@ final class FrameCheck {
             .mod(HALF.shiftLeft(1))
             .subtract(HALF)
             .abs();
-    return apart.longValue() > 60 ? DropReason.STALE : DropReason.BAD_TAG;
+    return apart.longValue() > 60 && counter.matches("[0-3].*")
+        ? DropReason.STALE
+        : DropReason.BAD_TAG;
   }
 
   private static void require(boolean holds, byte[] bytes, String otherwise) {

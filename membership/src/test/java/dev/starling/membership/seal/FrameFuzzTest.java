@@ -1,5 +1,7 @@
 package dev.starling.membership.seal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
 
@@ -7,6 +9,7 @@ import java.util.Arrays;
 final class FrameFuzzTest {
   @FuzzTest
   void onlyWhatAnHonestSpeakerHasSealedGetsIn(byte[] bytes) {
+    Handshake.decode(bytes).ifPresent(it -> assertThat(Handshake.decode(it.encode())).contains(it));
     FrameCheck.check(bytes);
     FrameCheck.check(damaged(bytes));
     if (bytes.length <= FrameHeader.FRAME_LENGTH_MAX - FrameHeader.OVERHEAD) {

@@ -24,7 +24,9 @@ final class FrameTest {
   private static final Keyring RING = new Keyring(List.of(KEY));
   private static final byte[] DATA = "who is there".getBytes(UTF_8);
 
-  private final Sealer sealer = new Sealer(SESSION, "blue");
+  /** It counts like release 0.5, whose frames need no challenge. */
+  private final Sealer sealer = new Sealer(SESSION, "blue", 0);
+
   private final Opener opener = new Opener(99, "blue");
 
   /**
@@ -43,7 +45,7 @@ final class FrameTest {
   /** As after a virtual machine went back to a snapshot: session, keys and counter come again. */
   @Test
   void isSealedUnlikeOneWithItsCounterOfAnotherTime() {
-    Sealer setBack = new Sealer(SESSION, "blue");
+    Sealer setBack = new Sealer(SESSION, "blue", 0);
     byte[] before = seal();
     byte[] after = setBack.seal(KEY, KEY.id(), NOW + 1, ROUTE, DATA, 0, DATA.length);
     assertThat(sealed(after)).isNotEqualTo(sealed(before));
@@ -59,7 +61,7 @@ final class FrameTest {
     assertThat(frame).hasSize(DATA.length + FrameHeader.OVERHEAD);
     Opened opened = open(frame);
     assertThat(opened).isInstanceOf(Opened.Frame.class);
-    if (opened instanceof Opened.Frame(FrameHeader header, byte[] data)) {
+    if (opened instanceof Opened.Frame(FrameHeader header, byte[] data, _)) {
       assertThat(data).isEqualTo(DATA);
       assertThat(header.counter()).isEqualTo(1);
       assertThat(header.newestId()).isEqualTo(KEY.id());
@@ -162,7 +164,7 @@ final class FrameTest {
   }
 
   @Test
-  void opensASessionOnlyWithinAMinuteButStaysInIt() {
+  void opensASessionOfRelease05OnlyWithinAMinuteButStaysInIt() {
     byte[] first = seal();
     byte[] second = seal();
     for (long off : new long[] {61, -61, 1_000_000, -1_000_000}) {

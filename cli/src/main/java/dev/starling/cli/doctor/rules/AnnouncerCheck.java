@@ -147,7 +147,7 @@ public final class AnnouncerCheck {
     return Topic.ANNOUNCERS.warning(
         "%s for %s. It is probably a peer that is missing from this node's view: %s."
             .formatted(who, Phrases.some(ips), Phrases.some(members.missing())),
-        "Fix the findings of peer-path, peer-clock and peer-key, then run the doctor again.");
+        "Fix the findings of peer-path and peer-key, then run the doctor again.");
   }
 
   private static boolean isUnclear(ServiceIp ip, Set<String> macs, Members members) {

@@ -1,6 +1,5 @@
 package dev.starling.cli.doctor.rules;
 
-import dev.starling.membership.seal.Opener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,16 +41,11 @@ final class PeerResults {
       pass(Topic.PEER_CLOCK, peer);
       return;
     }
-    long limit = Opener.CLOCK_TOLERANCE_SECONDS;
     String message =
-        "The clock of %s is %s s %s this host's. Beyond %s s the speakers cannot join."
-            .formatted(peer, offset, aheadSeconds > 0 ? "ahead of" : "behind", limit);
+        "The clock of %s is %s s %s this host's, so the times in their logs differ."
+            .formatted(peer, offset, aheadSeconds > 0 ? "ahead of" : "behind");
     String remedy = "Turn on NTP on the host whose clock is wrong.";
-    Finding finding =
-        offset > limit
-            ? Topic.PEER_CLOCK.failure(message, remedy)
-            : Topic.PEER_CLOCK.warning(message, remedy);
-    add(finding.fixedBy("timedatectl set-ntp true"));
+    add(Topic.PEER_CLOCK.warning(message, remedy).fixedBy("timedatectl set-ntp true"));
   }
 
   private void group(Finding start, String peer) {

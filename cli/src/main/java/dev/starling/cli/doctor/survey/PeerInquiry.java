@@ -154,7 +154,7 @@ final class PeerInquiry {
     if (header == null) {
       return length < FrameHeader.OVERHEAD ? contact : contact.with(Sign.OTHER_PROTOCOL);
     }
-    // Opening at the sender's own time authenticates a clock that is too far off to be accepted.
+    // For 0.5 members: opening at the sender's own time authenticates a clock that is far off.
     long now = now();
     long ahead = header.secondsAheadOf(now);
     return switch (opener.open(keys, route, datagram, 0, length, now + ahead, System.nanoTime())) {

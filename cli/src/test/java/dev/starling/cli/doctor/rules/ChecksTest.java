@@ -299,7 +299,7 @@ class ChecksTest {
         .extracting(each -> each.level().word() + " " + each.check().word() + " " + each.message())
         .contains(
             "pass peer-path UDP passes both ways: n2, old.",
-            "failure peer-clock The clock of n2 is 61 s behind this host's. Beyond 60 s the speakers cannot join.",
+            "warning peer-clock The clock of n2 is 61 s behind this host's, so the times in their logs differ.",
             "skipped peer-clock Too old to report: old.",
             "warning peer-key The newest key of n2 is b, and this speaker's is a.",
             "warning settings n2 differs in detection.timeout (1s there, 200ms here).",
