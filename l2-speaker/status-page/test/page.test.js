@@ -91,6 +91,15 @@ test("each event has one row, also one that has moved nothing", async () => {
   );
 });
 
+test("an event takes as long as its IPs had no owner", async () => {
+  const [moved, , stayed] = state.cluster.events;
+  assert.ok(moved && stayed);
+  Object.assign(moved, { unownedMillis: 1900 });
+  Object.assign(stayed, { cause: "NO_OWNER", ipCount: 2, unownedMillis: 18000 });
+  await sees(page, "#failovers tbody", /198 IPs to .*1\.9\d* s/);
+  await sees(page, "#failovers tbody", /IPs had no owner.*2 IPs.*18/);
+});
+
 test("an event counts the services that it does not name", async () => {
   const [event] = state.cluster.events;
   assert.ok(event);

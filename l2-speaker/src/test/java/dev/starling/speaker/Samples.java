@@ -71,6 +71,7 @@ public final class Samples {
           new Note.Released("10.0.0.81", "mail", "RETURN", "n3"),
           new Note.GivenBack("n2", "10.0.0.80", 1, 20, 10_000),
           new Note.Failover(FLIGHT),
+          new Note.Vacancy("n2", List.of("10.0.0.80", "10.0.0.81"), 2, List.of("web"), 5, 1_900),
           new Note.FailedInPlace(List.of("web"), 2),
           new Note.LeaseChanged(false, 60_000),
           new Note.LeaseChanged(true, 350),

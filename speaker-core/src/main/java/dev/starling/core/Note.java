@@ -38,6 +38,22 @@ public sealed interface Note {
   /** The first announcements of one step's claims have been sent. */
   record Failover(FlightRecord flight) implements Note {}
 
+  /**
+   * IPs have an owner again, after a time without one.
+   *
+   * @param from their owner before that time
+   * @param ips the first ten of {@code ipCount}
+   * @param millis the longest time of any of them, which began at {@code startNanos}
+   */
+  record Vacancy(
+      String from,
+      List<String> ips,
+      int ipCount,
+      List<String> services,
+      long startNanos,
+      long millis)
+      implements Note {}
+
   /** This node keeps {@code ips} IPs although it has begun to fail, since no peer is fitter. */
   record FailedInPlace(List<String> services, int ips) implements Note {}
 

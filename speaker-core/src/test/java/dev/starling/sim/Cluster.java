@@ -81,6 +81,9 @@ final class Cluster {
   /** How often a speaker took another for a stranger. */
   int conflicts;
 
+  /** The times without an owner that the speakers have reported. */
+  final List<Note.Vacancy> vacancies = new ArrayList<>();
+
   /** The setting {@code restartGrace} of each speaker that starts. */
   long graceNanos;
 
@@ -358,6 +361,7 @@ final class Cluster {
         case Effect.JudgeStall stall -> kernels.judge(node, stall);
         case Effect.ProbeSource _ -> api.ping(node);
         case Effect.Hail _ -> groups.helloNow(node);
+        case Effect.Tell(Note.Vacancy vacancy) -> vacancies.add(vacancy);
         case Effect.Tell(Note note) -> conflicts += note instanceof Note.ConflictHeard ? 1 : 0;
         case Effect.Leave _, Effect.Restart _ -> groups.leave(node);
         case Effect.PublishProxies(var answers) ->

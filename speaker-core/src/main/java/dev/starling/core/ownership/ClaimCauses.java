@@ -63,6 +63,9 @@ final class ClaimCauses {
   /** The IPs that a later plan has added, until this node claims them or a peer announces them. */
   private final Set<ServiceIp> added = new HashSet<>();
 
+  /** The IPs without an owner whose last owner has left the group. */
+  private final Set<ServiceIp> orphans = new HashSet<>();
+
   ClaimCauses(String self, FirstClaims firstClaims) {
     this.firstClaims = firstClaims;
     this.self = self;
@@ -134,6 +137,10 @@ final class ClaimCauses {
                     ? FlightRecord.Cause.CONFIGURATION
                     : causeOf(
                         previous, facts, leavers, trigger, node -> table.hasLostSubnet(node, ip));
+            if (cause == FlightRecord.Cause.RETURN && orphans.contains(ip)) {
+              // The old owner is back, but it has served nothing since its failure.
+              previous = null;
+            }
             if (cause == FlightRecord.Cause.RETURN
                 && previous != null
                 && isHealthierThan(previous, ip, table.standings())) {
@@ -148,7 +155,20 @@ final class ClaimCauses {
           }
         });
     Optional.ofNullable(unhealthy.elected(before, table)).ifPresent(notes::add);
+    findOrphans(table, facts.keySet());
     return new Outcome(notes, claims, owned);
+  }
+
+  private void findOrphans(OwnerTable table, Set<String> present) {
+    orphans.removeIf(ip -> table.owners().containsKey(ip) || table.serviceOf(ip) == null);
+    if (table.unowned() > 0) {
+      for (ServiceIp ip : table.rankings().keySet()) {
+        String last = table.ledger.lastElected(ip);
+        if (last != null && !present.contains(last) && !table.owners().containsKey(ip)) {
+          orphans.add(ip);
+        }
+      }
+    }
   }
 
   /**

@@ -91,6 +91,12 @@ public final class FailoverTracker {
     remember(node, new Suspicion(lastHeardNanos, nowNanos, false));
   }
 
+  /** Returns a suspected node's last sign of life, or else {@code nowNanos}. */
+  long lastHeard(String node, long nowNanos) {
+    Suspicion suspicion = suspicions.get(node);
+    return suspicion == null || suspicion.lastHeardNanos == 0 ? nowNanos : suspicion.lastHeardNanos;
+  }
+
   void unsuspected(String node) {
     suspicions.remove(node);
   }

@@ -82,6 +82,7 @@ public final class OwnershipReconciler implements ElectionPart {
   private final DrainSuccessors successors;
   private final FirstClaims firstClaims = new FirstClaims();
   private final ClaimCauses claims;
+  private final Vacancies vacancies;
 
   private ClaimCauses.Trigger trigger = ClaimCauses.Trigger.OTHER;
   private @Nullable Key lastKey;
@@ -117,6 +118,7 @@ public final class OwnershipReconciler implements ElectionPart {
     this.failovers = failovers;
     node = step.node();
     claims = new ClaimCauses(node, firstClaims);
+    vacancies = new Vacancies(node, table, failovers);
     successors = new DrainSuccessors(node);
   }
 
@@ -128,7 +130,7 @@ public final class OwnershipReconciler implements ElectionPart {
           table.setHashOrders(it.orders());
           plan(it.plan());
         });
-    on.change(Event.ViewInstalled.class, (it, _, _) -> viewInstalled(it.view()));
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
     on.change(
         Event.Suspected.class,
         (it, now, _) -> failovers.suspected(members.nameOf(it.member()), it.lastHeardNanos(), now));
@@ -156,7 +158,8 @@ public final class OwnershipReconciler implements ElectionPart {
     }
   }
 
-  private void viewInstalled(View view) {
+  private void viewInstalled(View view, long nowNanos) {
+    vacancies.viewInstalled(view.isMerge(), nowNanos);
     trigger = view.isMerge() ? ClaimCauses.Trigger.MERGE : trigger;
     failovers.viewInstalled(members.names(view.members()));
   }
@@ -165,6 +168,7 @@ public final class OwnershipReconciler implements ElectionPart {
   private boolean claimHeard(Event.ForeignClaim claim, long nowNanos) {
     MemberId member = members.memberWithMac(claim.mac());
     String peer = member == null ? null : members.nameOf(member);
+    vacancies.announced(claim.ip(), peer, nowNanos);
     boolean repeated =
         peer != null
             && peer.equals(table.owners().get(claim.ip()))
@@ -233,6 +237,7 @@ public final class OwnershipReconciler implements ElectionPart {
   @Override
   public void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {
     rankByStandings();
+    vacancies.due(members.isOldest(Set.of()), nowNanos).forEach(out::note);
   }
 
   /** Brings the rankings up to date with the nodes' health, preference and failback state. */
@@ -302,6 +307,8 @@ public final class OwnershipReconciler implements ElectionPart {
     Map<ServiceIp, Assignment.Proxy> proxied = chooseProxies(ballot, inputs, current);
     SortedMap<ServiceIp, String> before = table.owners();
     table.apply(ballot, nowNanos);
+    boolean planned = trigger == ClaimCauses.Trigger.CONFIGURATION;
+    vacancies.elected(before, ballot.changes, step.hasLease(), planned, nowNanos);
     carryOver.release(ballot.lost);
     objections = ballot.objections;
     delays = null;
@@ -329,7 +336,7 @@ public final class OwnershipReconciler implements ElectionPart {
             proxied,
             table::serviceOf,
             table::isRefused,
-            trigger == ClaimCauses.Trigger.CONFIGURATION);
+            planned);
     failovers.retain(outcome.owned().keySet()::contains, this::isAnnouncedByPeer, nowNanos);
     List<FlightRecord> early =
         failovers.claimed(
@@ -491,6 +498,6 @@ public final class OwnershipReconciler implements ElectionPart {
 
   @Override
   public long deadlineNanos() {
-    return takenOverDueNanos;
+    return Instants.earlier(takenOverDueNanos, vacancies.deadlineNanos());
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.status.cluster;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,9 @@ final class EventRecords {
   private static final long OF_NODE_MILLIS = 30_000;
   private static final long OTHER_MILLIS = 3_000;
 
+  /** A node gets each IP when its service passes the checks, which may be minutes after a boot. */
+  private static final long RETURN_MILLIS = 300_000;
+
   private final Failover first;
   private final String cause;
   private final String node;
@@ -40,6 +44,7 @@ final class EventRecords {
   private int interruptions;
   private int ipsSinceInterruption;
   private int ipCount;
+  private @Nullable Long unownedMillis;
 
   /** {@code previous} is the last event of the same node. */
   EventRecords(Failover first, @Nullable EventRecords previous) {
@@ -57,7 +62,7 @@ final class EventRecords {
   static String subjectOf(Failover record) {
     String cause = causeOf(record);
     return switch (cause) {
-      case MERGE, "CONFIGURATION" -> "";
+      case MERGE, "CONFIGURATION", Failover.NO_OWNER -> "";
       case NO_CONTACT -> record.outOfContact();
       default -> isArrival(cause) ? record.course().to() : record.course().from();
     };
@@ -68,8 +73,11 @@ final class EventRecords {
   }
 
   boolean hasExpiredAt(Failover later) {
-    return first.agoMillis() - later.agoMillis()
-        > (OF_NODE.contains(cause) ? OF_NODE_MILLIS : OTHER_MILLIS);
+    long millis = first.agoMillis() - later.agoMillis();
+    if (cause.equals(RETURN)) {
+      return millis > RETURN_MILLIS;
+    }
+    return millis > (OF_NODE.contains(cause) ? OF_NODE_MILLIS : OTHER_MILLIS);
   }
 
   /** Whether a record of another event moves IPs the other way, which ends this one. */
@@ -90,7 +98,10 @@ final class EventRecords {
   }
 
   private boolean isInterruption(Failover record) {
-    return starts && record.outOfContact().equals(node) && !node.isEmpty();
+    return starts
+        && record.outOfContact().equals(node)
+        && !node.isEmpty()
+        && first.agoMillis() - record.agoMillis() <= OF_NODE_MILLIS;
   }
 
   private boolean isHandBack(Failover record) {
@@ -100,13 +111,32 @@ final class EventRecords {
         && takenFrom.contains(course.to());
   }
 
+  /** Whether one of this event's moves has ended the vacancy. */
+  boolean hasEnded(Failover vacancy) {
+    return records.stream()
+        .filter(Failover::hasMoved)
+        .anyMatch(
+            move ->
+                move.course().from().equals(vacancy.course().from())
+                    && Math.abs(move.endAgoMillis() - vacancy.endAgoMillis()) <= OTHER_MILLIS
+                    && !Collections.disjoint(
+                        move.course().services(), vacancy.course().services()));
+  }
+
+  void addVacancy(Failover vacancy) {
+    unownedMillis = Math.max(vacancy.tookMillis(), unownedMillis == null ? 0 : unownedMillis);
+  }
+
   void add(Failover record) {
     Failover.Course course = record.course();
     records.add(record);
     if (!record.outOfContact().isEmpty() && course.to().equals(node)) {
       takenFrom.add(course.from());
     }
-    if (isInterruption(record)) {
+    if (record.isVacancy()) {
+      addVacancy(record);
+      ipCount += course.ipCount();
+    } else if (isInterruption(record)) {
       interruptions += interrupted ? 0 : 1;
       interrupted = true;
       // The same IPs will come again, and must not count twice.
@@ -142,6 +172,7 @@ final class EventRecords {
         Math.max(counted, services.size()),
         !exact,
         interruptions,
+        unownedMillis,
         records.stream().filter(Failover::hasMoved).map(Failover::id).toList());
   }
 }

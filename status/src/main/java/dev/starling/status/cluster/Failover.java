@@ -19,6 +19,21 @@ public record Failover(
   /** The most services that a record or an event names. */
   public static final int SERVICES_MAX = 32;
 
+  /** The cause of a record that tells how long IPs had no owner, and not where they have moved. */
+  public static final String NO_OWNER = "NO_OWNER";
+
+  boolean isVacancy() {
+    return course.cause().equals(NO_OWNER);
+  }
+
+  long tookMillis() {
+    return course.totalMillis() == null ? 0 : Math.round(course.totalMillis());
+  }
+
+  long endAgoMillis() {
+    return agoMillis - tookMillis();
+  }
+
   boolean hasMoved() {
     return !course.to().isEmpty();
   }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One cause, and all that it has moved. A death gives a record on each successor, and a later one
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param services the first of {@code serviceCount}
  * @param moreServices whether the count may be too low, because records have cut their lists
  * @param interruptions how often the node lost contact while it came into service
+ * @param unownedMillis the longest time for which one of its IPs had no owner, if one is recorded
  * @param failovers the ids of its records that name a new owner, oldest first
  */
 public record FailoverEvent(
@@ -30,10 +32,27 @@ public record FailoverEvent(
     int serviceCount,
     @JsonField.OmitEmpty boolean moreServices,
     int interruptions,
+    @JsonField.OmitNull @Nullable Long unownedMillis,
     List<String> failovers) {
 
   /** Joins the records of each event, and returns the newest event first. */
   public static List<FailoverEvent> of(List<Failover> records) {
+    List<EventRecords> events = join(records.stream().filter(it -> !it.isVacancy()).toList());
+    List<Failover> unexplained = new ArrayList<>();
+    for (Failover vacancy : records.stream().filter(Failover::isVacancy).toList()) {
+      events.stream()
+          .filter(event -> event.hasEnded(vacancy))
+          .findFirst()
+          .ifPresentOrElse(event -> event.addVacancy(vacancy), () -> unexplained.add(vacancy));
+    }
+    events.addAll(join(unexplained));
+    return events.reversed().stream()
+        .map(EventRecords::joined)
+        .sorted(Comparator.comparingLong(FailoverEvent::agoMillis))
+        .toList();
+  }
+
+  private static List<EventRecords> join(List<Failover> records) {
     List<EventRecords> events = new ArrayList<>();
     List<EventRecords> open = new ArrayList<>();
     Map<String, EventRecords> lastByNode = new HashMap<>();
@@ -53,7 +72,7 @@ public record FailoverEvent(
       event.add(record);
       open.removeIf(each -> each.isUndoneBy(record));
     }
-    return events.reversed().stream().map(EventRecords::joined).toList();
+    return events;
   }
 
   /** The records of one false death are corrected one by one, and must not make two events. */

@@ -102,6 +102,38 @@ class FailoverEventTest {
             "NO_CONTACT n1 2 [n2] [web]", "RETURN n1 2 [n1] [web]", "NO_CONTACT n1 2 [n2] [web]");
   }
 
+  @Test
+  void aServiceThatStartsAMinuteAfterTheBootReturnsInTheSameEvent() {
+    add(0, "RETURN n2 n1", 19, "web");
+    add(60_000, "RETURN n2 n1", 3, "db");
+    assertThat(events()).containsExactly("RETURN n1 22 [n1] [db, web]");
+  }
+
+  @Test
+  void aVacancyBelongsToTheMoveThatHasEndedIt() {
+    addVacancy(0, "n2", 1_900, "web");
+    add(1_800, "RETURN n2 n1", 1, "web");
+    assertThat(events()).containsExactly("RETURN n1 1 [n1] [web]");
+    assertThat(FailoverEvent.of(records).getFirst().unownedMillis()).isEqualTo(1_900);
+  }
+
+  @Test
+  void aVacancyThatNoMoveHasEndedIsAnEvent() {
+    add(0, "DEATH n1 n2", 2, "web");
+    addVacancy(1, "n1", 18_000, "db");
+    assertThat(events()).containsExactly("NO_OWNER  1 [] [db]", "DEATH n1 2 [n2] [web]");
+    assertThat(FailoverEvent.of(records))
+        .extracting(FailoverEvent::unownedMillis)
+        .containsExactly(18_000L, null);
+  }
+
+  private void addVacancy(long atMillis, String from, double millis, String service) {
+    var course =
+        new Failover.Course(
+            Failover.NO_OWNER, from, "", "", List.of(), 1, List.of(service), 1, millis, List.of());
+    records.add(new Failover("vacancy", course, 60_000 - atMillis, ""));
+  }
+
   private static List<String> names(String prefix, int count) {
     return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
   }

@@ -88,7 +88,7 @@ public final class SpeakerMetrics {
       case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
       case Note.DampingBegan _ -> counters.add(DampingMetrics.IMPOSED, 1);
-      case Note.FailedInPlace _ -> {}
+      case Note.FailedInPlace _, Note.Vacancy _ -> {}
       case Note.GraceBegan _,
           Note.StallBegan _,
           Note.DampingEnded _,

@@ -111,6 +111,23 @@ final class FailoverHistory {
     share(() -> new Entry(self + "-" + ++count, nowNanos, course), nowNanos);
   }
 
+  /** This node has witnessed a time in which IPs had no owner. The record has no new owner. */
+  void wasVacant(Note.Vacancy vacancy, long nowNanos) {
+    var course =
+        new Failover.Course(
+            Failover.NO_OWNER,
+            vacancy.from(),
+            "",
+            "",
+            vacancy.ips(),
+            vacancy.ipCount(),
+            first(vacancy.services()),
+            vacancy.services().size(),
+            (double) vacancy.millis(),
+            List.of());
+    share(() -> new Entry(self + "-" + ++count, vacancy.startNanos(), course), nowNanos);
+  }
+
   private static List<String> first(List<String> services) {
     return services.stream().limit(Failover.SERVICES_MAX).toList();
   }

@@ -93,6 +93,8 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
   public void onNote(Note note) {
     if (note instanceof Note.Failover(FlightRecord flight)) {
       post(parts -> locked(() -> parts.history().tookOver(flight, System.nanoTime())));
+    } else if (note instanceof Note.Vacancy vacancy) {
+      post(parts -> locked(() -> parts.history().wasVacant(vacancy, System.nanoTime())));
     } else if (note instanceof Note.FailedInPlace failed) {
       post(parts -> locked(() -> parts.history().failedInPlace(failed, System.nanoTime())));
     }

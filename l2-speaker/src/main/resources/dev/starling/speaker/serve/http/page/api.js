@@ -42,7 +42,7 @@
  *   ipCount: number, agoMillis: number, totalMillis: number | null, phases: Phase[]}} Failover
  * @typedef {{id: string, cause: string, node: string, agoMillis: number, ipCount: number,
  *   to: string[], services: string[], serviceCount: number, moreServices?: boolean,
- *   interruptions: number, failovers: string[]}} FailoverEvent
+ *   interruptions: number, unownedMillis?: number, failovers: string[]}} FailoverEvent
  * @typedef {{name: string, assignedIPv4: number, availableIPv4: number, assignedIPv6: number,
  *   availableIPv6: number, fault: string}} Pool
  * @typedef {{node: string, cluster: string, time: string, majority: boolean, expected: number,

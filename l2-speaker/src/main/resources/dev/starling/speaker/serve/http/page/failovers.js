@@ -65,6 +65,7 @@ export function failoversView(cluster, open) {
 
 /** @param {Event} event */
 function title({ cause, node }) {
+  if (cause === "NO_OWNER") return "IPs had no owner";
   if (cause === "MERGE") return "A partition healed";
   if (cause === "CONFIGURATION") return "The settings changed";
   return CAUSES.has(cause) ? `${node || "A node"} ${CAUSES.get(cause)}` : words(cause);
@@ -113,7 +114,7 @@ function describe(record) {
 function row(event, records, open, scale, now) {
   const opened = openKey(event, open);
   const key = opened ?? `failover ${event.id}`;
-  const { ipCount, to, agoMillis, interruptions } = event;
+  const { agoMillis, interruptions, unownedMillis } = event;
   const slowest = records.toSorted((a, b) => length(b) - length(a))[0];
   return h(
     "tbody",
@@ -128,13 +129,42 @@ function row(event, records, open, scale, now) {
       ),
       cell("", clock(now - agoMillis), muted(` ${age(agoMillis)} ago`)),
       cell("", services(event, SERVICES_SHOWN)),
-      slowest
-        ? [cell("", `${count(ipCount, "IP")} to ${list(to, 2)}`), ...timing(slowest, scale)]
-        : h("td.muted", { colspan: "3" }, "Nothing: no other node was fitter."),
+      outcome(event, slowest, scale),
     ),
     opened &&
-      detailRow(6, facts([["Services", [services(event, Infinity)]], ...records.map(takeover)])),
+      detailRow(
+        6,
+        facts([
+          ["Services", [services(event, Infinity)]],
+          ...vacancy(unownedMillis),
+          ...records.map(takeover),
+        ]),
+      ),
   );
+}
+
+/**
+ * The last three cells of a row.
+ * @param {Event} event
+ * @param {Failover | undefined} slowest
+ * @param {number} scale
+ */
+function outcome({ ipCount, to, unownedMillis }, slowest, scale) {
+  if (slowest) {
+    const moved = cell("", `${count(ipCount, "IP")} to ${list(to, 2)}`);
+    return [moved, ...timing(slowest, unownedMillis, scale)];
+  }
+  return unownedMillis === undefined
+    ? h("td.muted", { colspan: "3" }, "Nothing: no other node was fitter.")
+    : [cell("", count(ipCount, "IP")), cell("Took", h("b", {}, duration(unownedMillis))), h("td")];
+}
+
+/**
+ * @param {number | undefined} millis
+ * @returns {[string, string[]][]}
+ */
+function vacancy(millis) {
+  return millis === undefined ? [] : [["Without an owner", [duration(millis)]]];
 }
 
 /**
@@ -150,15 +180,20 @@ function services({ services: names, serviceCount, moreServices }, limit) {
 }
 
 /**
+ * The new owner times only its own work, so the IPs may have waited for longer than that.
  * @param {Failover} record
+ * @param {number | undefined} unownedMillis
  * @param {number} scale
  */
-function timing(record, scale) {
+function timing(record, unownedMillis, scale) {
   const bar = spans(record).map(({ name, millis }) =>
     h(`span.phase.${name}`, { style: `width: ${((100 * millis) / scale).toFixed(2)}%` }),
   );
   const phases = describe(record);
-  const { totalMillis } = record;
+  const totalMillis =
+    unownedMillis === undefined
+      ? record.totalMillis
+      : Math.max(unownedMillis, record.totalMillis ?? 0);
   return [
     cell("Took", totalMillis === null ? muted("not timed") : h("b", {}, duration(totalMillis))),
     h("td.wide", {}, h("div.phases", { role: "img", "aria-label": phases, title: phases }, bar)),
