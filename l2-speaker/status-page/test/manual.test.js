@@ -47,7 +47,7 @@ const QUERIES = {
   "lease lost": "guides/troubleshooting",
   "no quorum": "guides/troubleshooting",
   "both database hosts reboot": "guides/primary",
-  "2030-01-01T10:11:12.123Z WARN  db-7 suspected after 231 ms of silence: most of the nodes that watch it get no heartbeat":
+  "2030-01-01T10:11:12.123Z WARN  db-7 suspected after 231 ms of silence: its heartbeats no longer arrive":
     "reference/warnings",
   "Jan 01 10:11:12 web2 starling[812]: WARN  Forwarder: restoring the IPV4 table starling-shop, which another program has changed":
     "reference/warnings",

@@ -31,13 +31,17 @@ final class DetailFilter extends Filter<ILoggingEvent> {
                       && field(line, "to").equals(SpeakerState.ACTIVE.name()));
           // Without a former owner nothing has moved, and each IP has the line of its claim.
           case "failover" -> field(line, "from").isEmpty();
+          // A brief vacancy is part of a failover, whose line has its time.
+          case "vacancy-ended" -> Long.parseLong(field(line, "millis")) < 1_000;
           // The allocator changes its leader with the view. A wait that lasts is a warning.
           case "assign-active", "assign-waiting" -> line.getLevel().equals(Level.INFO);
           // The problem dead_pods_avoided says the same, with a remedy.
           case "dead-pods-avoided" -> true;
           default -> false;
         };
-    return detail ? FilterReply.DENY : FilterReply.NEUTRAL;
+    return detail || !field(line, LapseSummary.PEER_LEFT).isEmpty()
+        ? FilterReply.DENY
+        : FilterReply.NEUTRAL;
   }
 
   /** Returns an empty text if the line lacks the field. */

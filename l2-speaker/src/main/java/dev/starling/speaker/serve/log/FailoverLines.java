@@ -5,8 +5,10 @@ import dev.starling.core.Note;
 import dev.starling.election.Plural;
 import dev.starling.speaker.serve.log.NoteLine.Draft;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.slf4j.event.Level;
 
 /**
@@ -18,6 +20,9 @@ import org.slf4j.event.Level;
  */
 final class FailoverLines {
   private static final int NODES_NAMED = 8;
+  private static final Set<FlightRecord.Cause> FAILURES =
+      EnumSet.of(
+          FlightRecord.Cause.DEATH, FlightRecord.Cause.LINK_LOST, FlightRecord.Cause.UNHEALTHY);
 
   private FailoverLines() {}
 
@@ -35,7 +40,7 @@ final class FailoverLines {
             suspected.node()
                 + " suspected"
                 + (millis < 0 ? "" : " after " + millis + " ms of silence")
-                + ": most of the nodes that watch it get no heartbeat");
+                + ": its heartbeats no longer arrive");
   }
 
   static NoteLine viewInstalled(Note.ViewInstalled view) {
@@ -107,8 +112,9 @@ final class FailoverLines {
 
   static NoteLine failover(FlightRecord flight) {
     FlightStory story = FlightStory.of(flight);
+    boolean failed = !flight.from().isEmpty() && FAILURES.contains(flight.cause());
     Draft draft =
-        new Draft("failover", Level.INFO)
+        new Draft("failover", failed ? Level.WARN : Level.INFO)
             .with("cause", flight.cause())
             .with("from", flight.from())
             .with("to", flight.to())
@@ -129,9 +135,30 @@ final class FailoverLines {
     if (flight.from().isEmpty()) {
       return draft.says("first announcement by " + flight.to() + ": " + ips);
     }
+    // Meaning (failover 3, "failover from"): IPs have moved to this node, because their owner has
+    // failed, has lost its link, or fails a health check. The time is about as long as clients had
+    // no answer. A planned move has the same line at the level INFO.
+    // Remedy: Repair the old owner. `starling why IP` says what is wrong with it.
     return draft.says(
         "failover from %s to %s, %s: %s (%s)"
             .formatted(flight.from(), flight.to(), word(flight.cause()), ips, explain(flight)));
+  }
+
+  static NoteLine vacancy(Note.Vacancy vacancy) {
+    int more = vacancy.ipCount() - 1;
+    return new Draft("vacancy-ended", Level.INFO)
+        .with("from", vacancy.from())
+        .with("ips", vacancy.ips())
+        .with("ipCount", vacancy.ipCount())
+        .with("services", vacancy.services().stream().limit(NoteLine.SERVICES_MAX).toList())
+        .with("startNanos", vacancy.startNanos())
+        .with("millis", vacancy.millis())
+        .says(
+            vacancy.ips().getFirst()
+                + (more > 0 ? " and " + more + " more" : "")
+                + " had no owner for "
+                + vacancy.millis()
+                + " ms");
   }
 
   private static String explain(FlightRecord flight) {
@@ -140,7 +167,7 @@ final class FailoverLines {
           flight.lastHeardNanos() == 0
               ? flight.from() + " has failed or is cut off"
               : "counted from the last sign of life of " + flight.from();
-      case DRAIN -> flight.from() + " is drained, stopped or cordoned";
+      case DRAIN -> "a planned handover by " + flight.from();
       case LINK_LOST -> flight.from() + " has lost its link to the clients";
       case RETURN -> flight.to() + " ranks higher, and is available";
       case MERGE -> "separate groups have merged";

@@ -4,25 +4,41 @@ import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.step.time.Instants;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.event.Level;
 
 /**
  * Logs a short lapse of the lease in one line, and replaces the lines of repeated short lapses, of
- * the lease or of a peer, by a summary each minute. A lapse that lasts, or during which anything
- * else happens, is logged in full. For one thread.
+ * the lease or of a peer, by a summary each minute. A lapse that lasts, or in which this node gives
+ * up an IP, is logged in full. For one thread.
+ *
+ * <p>The survivor of a pair has such a lapse whenever its peer fails, because no one confirms its
+ * heartbeats. Nothing is wrong with it, so its lines get the field {@link #PEER_LEFT}.
  */
 public final class LapseSummary {
+  static final String PEER_LEFT = "peerLeft";
+
   private static final int LOGGED_MAX = 3;
   private static final long PERIOD_NANOS = 60_000_000_000L;
-  private static final long SHORT_MILLIS = 1_000;
+
+  /** The default stall grace, within which a lapse moves no IP. */
+  private static final long SHORT_MILLIS = 3_000;
+
+  /** A crashed peer leaves the view just before the survivor's lapse begins. */
+  private static final long CAUSE_MILLIS = 500;
+
+  private static final Set<SpeakerState> PAUSED =
+      EnumSet.of(SpeakerState.LOCAL_STALL, SpeakerState.SETTLING, SpeakerState.ISOLATED);
 
   private record Held(Note note, long nanos) {}
 
@@ -37,6 +53,7 @@ public final class LapseSummary {
   private LongSummaryStatistics omittedLapses = new LongSummaryStatistics();
   private long beganNanos;
   private long endNanos = Instants.NEVER;
+  private long peerLeftNanos = Instants.NEVER;
   private int lapses;
 
   public LapseSummary(Function<Note, NoteLine> lineOf, ObjLongConsumer<NoteLine> log) {
@@ -46,9 +63,21 @@ public final class LapseSummary {
 
   public void write(Note note, long nanos) {
     settle(nanos);
+    if (!isOwn(note) && !(note instanceof Note.StallBegan || note instanceof Note.StallEnded)) {
+      writeOther(note, nanos);
+      return;
+    }
     beganNanos = open.isEmpty() ? nanos : beganNanos;
     held.add(new Held(note, nanos));
     if (!follow(note)) {
+      abandon();
+      return;
+    }
+    if (open.isEmpty() && hasPeerLeft()) {
+      release(LapseSummary::explainedByPeer);
+      return;
+    }
+    if (open.isEmpty() && held.stream().anyMatch(it -> isGrave(it.note))) {
       abandon();
       return;
     }
@@ -63,10 +92,42 @@ public final class LapseSummary {
     }
   }
 
+  private void writeOther(Note note, long nanos) {
+    if (note instanceof Note.ViewInstalled view && view.joined().isEmpty() && !view.merge()) {
+      peerLeftNanos = nanos;
+    } else if (note instanceof Note.Released
+        || (note instanceof Note.ViewInstalled view && view.merge())) {
+      abandon();
+    }
+    log.accept(lineOf.apply(note), nanos);
+  }
+
+  private static boolean isOwn(Note note) {
+    return note instanceof Note.LeaseChanged || note instanceof Note.StateChanged;
+  }
+
+  /** Whether the note tells of more than a missing lease. */
+  private static boolean isGrave(Note note) {
+    return note instanceof Note.StateChanged it
+        && (it.to() == SpeakerState.SETTLING || it.to() == SpeakerState.ISOLATED);
+  }
+
+  private boolean hasPeerLeft() {
+    return peerLeftNanos != Instants.NEVER
+        && Instants.millisBetween(peerLeftNanos, beganNanos) < CAUSE_MILLIS;
+  }
+
+  private static NoteLine explainedByPeer(Note note, NoteLine line) {
+    Map<String, Object> fields = new LinkedHashMap<>(line.fields());
+    fields.put(PEER_LEFT, true);
+    return isOwn(note) ? new NoteLine(line.event(), line.level(), line.message(), fields) : line;
+  }
+
   /** The lines of a lapse of the lease wait for its end, which shows whether one line is enough. */
   private void logFirstLapses(Note note, long nanos) {
-    if (note instanceof Note.StallBegan || note instanceof Note.StallEnded) {
-      release();
+    if (!isOwn(note)) {
+      held.removeLast();
+      log.accept(lineOf.apply(note), nanos);
     } else if (open.isEmpty()) {
       List<Note.LeaseChanged> changes =
           held.stream()
@@ -83,7 +144,7 @@ public final class LapseSummary {
   }
 
   private static NoteLine oneLapse(long millis) {
-    // Meaning (failover 4): For under a second, too few peers confirmed this node's heartbeats, so
+    // Meaning (failover 4): For under 3 s, too few peers confirmed this node's heartbeats, so
     // it did not answer ARP or NDP requests. No IP has moved, and open connections go on.
     // Remedy: Nothing, if it is rare. If it recurs, give the speakers more CPU time, or raise
     // `detection.timeout`.
@@ -100,8 +161,9 @@ public final class LapseSummary {
       case Note.LeaseChanged it ->
           it.held() ? it.lastedMillis() < SHORT_MILLIS && open.remove("lease") : open.add("lease");
       case Note.StateChanged it when it.from() == SpeakerState.ACTIVE ->
-          it.to() == SpeakerState.LOCAL_STALL && open.add("state");
-      case Note.StateChanged it -> it.to() == SpeakerState.ACTIVE && open.remove("state");
+          PAUSED.contains(it.to()) && open.add("state");
+      case Note.StateChanged it when it.to() == SpeakerState.ACTIVE -> open.remove("state");
+      case Note.StateChanged it -> PAUSED.contains(it.to()) && open.contains("state");
       case Note.StallBegan it -> open.add("peer " + it.node());
       case Note.StallEnded it ->
           it.outcome().equals("resumed")
@@ -161,7 +223,7 @@ public final class LapseSummary {
     fields.put("count", (int) millis.getCount());
     fields.put("longestMillis", millis.getMax());
     // Meaning (failover 5, "more times"): This line sums up a minute of short interruptions, each
-    // under a second. It begins with `lease lost and regained` if this node stopped answering, and
+    // under 3 s. It begins with `lease lost and regained` if this node stopped answering, and
     // with `the speaker of n2 stalled` if a peer fell silent. No IP has moved, but a longer
     // interruption could move some.
     // Remedy: Give the speakers more CPU time: remove a CPU limit, or set `realtime: true` on
@@ -185,7 +247,11 @@ public final class LapseSummary {
   }
 
   private void release() {
-    held.forEach(it -> log.accept(lineOf.apply(it.note), it.nanos));
+    release((_, line) -> line);
+  }
+
+  private void release(BiFunction<Note, NoteLine, NoteLine> change) {
+    held.forEach(it -> log.accept(change.apply(it.note, lineOf.apply(it.note)), it.nanos));
     held.clear();
   }
 }

@@ -48,6 +48,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.Claimed claimed -> FailoverLines.claimed(claimed);
       case Note.Released released -> FailoverLines.released(released);
       case Note.Failover(FlightRecord flight) -> FailoverLines.failover(flight);
+      case Note.Vacancy vacancy -> FailoverLines.vacancy(vacancy);
       case Note.FailedInPlace failed -> failedInPlace(failed);
       case Note.LeaseChanged changed -> StateLines.leaseChanged(changed);
       case Note.LinkChanged changed -> linkChanged(changed);

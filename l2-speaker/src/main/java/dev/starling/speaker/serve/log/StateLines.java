@@ -34,7 +34,8 @@ final class StateLines {
         .with("to", to)
         .with("why", changed.why())
         .with("lastedMillis", changed.lastedMillis())
-        .says(headline(changed) + ": " + changed.why());
+        // The reason for ACTIVE is about the quorum, which often follows a moment later.
+        .says(headline(changed) + (to == SpeakerState.ACTIVE ? "" : ": " + changed.why()));
   }
 
   private static String headline(Note.StateChanged changed) {

@@ -44,7 +44,7 @@ class LapseSummaryTest {
     summary.settle(60 * SECOND);
     summary.settle(120 * SECOND);
     lose(121 * SECOND);
-    summary.settle(122 * SECOND);
+    summary.settle(124 * SECOND);
 
     assertThat(lines)
         .extracting(NoteLine::event)
@@ -69,7 +69,7 @@ class LapseSummaryTest {
 
   @Test
   void aStallThatLastsOrEndsBadlyIsLogged() {
-    stall("resumed", 1_000);
+    stall("resumed", 3_000);
     stall("host-silent", 300);
 
     assertThat(lines).hasSize(4);
@@ -83,28 +83,61 @@ class LapseSummaryTest {
   @Test
   void aLongPauseIsLoggedAlthoughTheSpeakerNoticesOnlyItsEnd() {
     lose(30 * SECOND);
-    summary.write(new Note.LeaseChanged(true, 2_000), 30 * SECOND);
+    summary.write(new Note.LeaseChanged(true, 4_000), 30 * SECOND);
 
     assertThat(lines)
         .extracting(NoteLine::message)
-        .contains("lease regained: answering again after a pause of 2000 ms");
+        .contains("lease regained: answering again after a pause of 4000 ms");
   }
 
   @Test
   void aLastingLapseIsLogged() {
     lose(30 * SECOND);
-    summary.settle(31 * SECOND);
+    summary.settle(33 * SECOND);
 
     assertThat(lines).hasSize(2);
   }
 
   @Test
-  void aLapseWithAnotherEventIsLoggedInOrder() {
+  void aLapseThatCostsAnIpIsLoggedInOrder() {
     lose(30 * SECOND);
-    summary.write(new Note.Suspected("n2", 200), 30 * SECOND);
+    summary.write(new Note.Released("10.0.0.80", "web", "silent", ""), 30 * SECOND);
 
     assertThat(lines)
         .extracting(NoteLine::event)
-        .containsExactly("permit-changed", "state-changed", "suspected");
+        .containsExactly("permit-changed", "state-changed", "released");
+  }
+
+  @Test
+  void anotherEventDoesNotUnfoldALapse() {
+    lose(30 * SECOND);
+    summary.write(new Note.Suspected("n2", 200), 30 * SECOND);
+    summary.write(new Note.LeaseChanged(true, 1_500), 32 * SECOND);
+    change(SpeakerState.LOCAL_STALL, SpeakerState.ACTIVE, 32 * SECOND);
+
+    assertThat(lines).extracting(NoteLine::event).containsExactly("suspected");
+  }
+
+  @Test
+  void theSurvivorOfAPairDoesNotBlameItself() {
+    long nanos = 30 * SECOND;
+    lose(nanos);
+    summary.write(new Note.Suspected("n2", 200), nanos);
+    summary.write(
+        new Note.ViewInstalled("2", List.of("n1"), List.of(), List.of("n2"), false), nanos);
+    summary.write(new Note.LeaseChanged(true, 60), nanos);
+    change(SpeakerState.LOCAL_STALL, SpeakerState.SETTLING, nanos);
+    change(SpeakerState.SETTLING, SpeakerState.ISOLATED, nanos);
+    change(SpeakerState.ISOLATED, SpeakerState.ACTIVE, nanos);
+
+    assertThat(lines).hasSize(8);
+    assertThat(lines)
+        .filteredOn(line -> !line.fields().containsKey(LapseSummary.PEER_LEFT))
+        .extracting(NoteLine::event)
+        .containsExactly("suspected", "view-installed");
+  }
+
+  private void change(SpeakerState from, SpeakerState to, long nanos) {
+    summary.write(new Note.StateChanged(from, to, "", 1), nanos);
   }
 }

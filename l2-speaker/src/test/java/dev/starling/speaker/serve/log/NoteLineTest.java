@@ -24,16 +24,17 @@ import org.slf4j.event.Level;
 class NoteLineTest {
   private static final String LINES =
       """
-      INFO state-changed: this node is active: all expected are heard
+      INFO state-changed: this node is active
       INFO view-installed: n2 has left the group; 2 of 3 nodes remain (view n1-7)
       INFO view-installed: separate groups have merged; n2 has joined the group; the group has 3 nodes (view n1-8)
-      WARN suspected: n2 suspected after 203 ms of silence: most of the nodes that watch it get no heartbeat
-      WARN suspected: n2 suspected: most of the nodes that watch it get no heartbeat
+      WARN suspected: n2 suspected after 203 ms of silence: its heartbeats no longer arrive
+      WARN suspected: n2 suspected: its heartbeats no longer arrive
       WARN unknown-member: member n9 is not an expected speaker; it will own nothing
       INFO claimed: claimed 10.0.0.80 (web) from n2: death
       INFO released: released 10.0.0.81 (mail) to n3
       WARN given-back: gave 10.0.0.80 back to n2 after 20 ms: its host was only briefly out of reach; the short timers pause for 10s
-      INFO failover: failover from n2 to n1, death: 2 IPs in 212.4 ms (counted from the last sign of life of n2)
+      WARN failover: failover from n2 to n1, death: 2 IPs in 212.4 ms (counted from the last sign of life of n2)
+      INFO vacancy-ended: 10.0.0.80 and 1 more had no owner for 1900 ms
       WARN failed-in-place: this node cannot serve web, but keeps the IPs, because \
       no other node is fitter
       WARN permit-changed: lease lost: too few peers confirm that they hear this node, so it stops answering
