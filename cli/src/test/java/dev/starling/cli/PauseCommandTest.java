@@ -105,7 +105,9 @@ class PauseCommandTest {
             new String(Lines.read(client, ControlRequest.MAX_BYTES, LIMIT), UTF_8).strip());
         Pauses pauses = replies[Math.min(i, replies.length - 1)];
         Lines.write(
-            client, Json.bytes(new ControlReply(speaker, "", Map.of(), unstored, pauses)), LIMIT);
+            client,
+            Json.bytes(new ControlReply(speaker, "", Map.of(), unstored, pauses, List.of())),
+            LIMIT);
       } catch (IOException _) {
         // The test has closed the socket.
       }

@@ -84,6 +84,7 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "KeyFile", "KeyFileFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.ClusterNotice", "InquiryFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.Inquiry", "InquiryFuzzTest"),
+          Map.entry(MEMBERSHIP + "seal.Handshake", "FrameFuzzTest"),
           Map.entry(MEMBERSHIP + "jgroups.HelloHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "jgroups.SignalHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.FrameHeader", "FrameFuzzTest"),
@@ -111,6 +112,7 @@ class ParsersTest {
           Map.entry("dev.starling.core.connections.requests.HolderReport", "HolderReportFuzzTest"),
           Map.entry("dev.starling.core.connections.balance.OfferField", "OfferFieldFuzzTest"),
           Map.entry("dev.starling.core.connections.pathtest.PathField", "PathFieldFuzzTest"),
+          Map.entry("dev.starling.core.ownership.placement.Moves", "MovesFuzzTest"),
           Map.entry("dev.starling.core.ownership.placement.Seniority", "SeniorityFuzzTest"),
           Map.entry("dev.starling.core.announce.provider.CallReport", "CallReportFuzzTest"),
           Map.entry("dev.starling.core.absence.stall.StallField", "StallFieldFuzzTest"),
@@ -184,6 +186,9 @@ class ParsersTest {
           Map.entry("dev.starling.cli.UnitRestart", "splits the properties that systemctl prints"),
           Map.entry(
               SPEAKER + "apps.probe.ServiceProbeHost", "compares twelve bytes with two constants"),
+          Map.entry(
+              SPEAKER + "apps.health.ReplySourceAudit", "looks only at the sender of a reply"),
+          Map.entry(SPEAKER + "serve.log.DetailFilter", "reads a number that the log has written"),
           Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry("dev.starling.core.ProblemCatalog", "looks a word up in a map"),

@@ -365,6 +365,13 @@ public sealed interface Event {
    */
   record Paused(String service, long endNanos, String until) implements Event {}
 
+  /**
+   * The operator has moved a service without a primary.
+   *
+   * @param host null to return the service to its usual place
+   */
+  record ServiceMoved(String service, @Nullable String host) implements Event {}
+
   /** See {@link Membership.Listener#stallChanged}. */
   record StallChanged(Stall stall) implements Event {}
 

@@ -17,6 +17,9 @@ import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.membership.ViewId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -171,6 +174,24 @@ class PlacementStatusSimTest {
         HashOrders.NONE,
         ServiceProbePlan.NONE,
         FeatureValues.NONE);
+  }
+
+  @Test
+  void aMemberThatHasNotSpokenYetIsNotCompared() {
+    placed.startAll();
+    SimNode node = cluster.nodes.getFirst();
+    var booting = MemberId.of("n2", 99);
+    var view = new View(new ViewId(node.id, 99), List.of(node.id, booting), List.of());
+    cluster.kill(1);
+    node.speaker.step(new Event.ViewInstalled(view), cluster.nowNanos(), cluster.nowNanos());
+
+    for (int seconds = 1; seconds < 30; seconds++) {
+      long nowNanos = cluster.nowNanos() + seconds * 1_000_000_000L;
+      node.speaker.step(new Event.TimePassed(), nowNanos, nowNanos);
+    }
+
+    assertThat(node.speaker.diagnosis().problems())
+        .noneMatch(it -> it.cause().equals("placement_differs"));
   }
 
   @Test

@@ -25,6 +25,11 @@ final class AnnouncersReader {
     return read(client, node, "&node=" + SpeakerClient.encoded(node));
   }
 
+  /** Returns the IPs of a service, by their text. */
+  static Map<String, Announcers> of(SpeakerClient client, String service) {
+    return read(client, "", "&service=" + SpeakerClient.encoded(service));
+  }
+
   private static Map<String, Announcers> read(SpeakerClient client, String node, String filter) {
     Map<String, Announcers> ips = new LinkedHashMap<>();
     for (int offset = 0; offset < PAGE * MAX_PAGES; offset += PAGE) {

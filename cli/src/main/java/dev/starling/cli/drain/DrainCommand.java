@@ -67,6 +67,7 @@ public final class DrainCommand implements Command {
       throw new Failure("the change is made, but the move cannot be watched: " + e.getMessage());
     }
     return new DrainProcedure(client, request)
+        .takingTurns(new SpeakerFlags(arguments))
         .run(change, () -> setDrain(/* drained= */ false, arguments, console), console);
   }
 

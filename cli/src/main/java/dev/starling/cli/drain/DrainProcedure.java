@@ -8,6 +8,7 @@ import dev.starling.cli.drain.DrainProgress.Observation;
 import dev.starling.cli.drain.DrainResult.Lost;
 import dev.starling.cli.drain.DrainResult.Outcome;
 import dev.starling.cli.status.PrivateDetails;
+import dev.starling.cli.status.Table;
 import dev.starling.election.Plural;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.Forecast;
@@ -32,6 +33,7 @@ public final class DrainProcedure {
   private final SpeakerClient client;
   private final DrainRequest request;
   private final Duration poll;
+  private Turn.Flags flags = Turn.Flags.NONE;
 
   /** Creates the procedure for one request. */
   public DrainProcedure(SpeakerClient client, DrainRequest request) {
@@ -42,6 +44,12 @@ public final class DrainProcedure {
     this.client = client;
     this.request = request;
     this.poll = poll;
+  }
+
+  /** Has a drain without {@code --force} wait for the drains of other nodes. */
+  public DrainProcedure takingTurns(Turn.Flags shared) {
+    flags = request.drain() && !request.force() ? shared : Turn.Flags.NONE;
+    return this;
   }
 
   /**
@@ -61,11 +69,16 @@ public final class DrainProcedure {
    * @param undo ends the drain, so that the old primary can serve on after a failed command
    */
   int run(Runnable change, @Nullable Runnable undo, Console console) {
-    ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
-    boolean cutOff = !cluster.majority();
     var audit = new ConnectionAudit(client, request);
-    var connections = new ConnectionWait(client, request, cluster, audit, this::pause);
-    DrainResult result = move(change, cluster, connections, audit);
+    ClusterStatus cluster;
+    ConnectionWait connections;
+    DrainResult result;
+    try (var turn = new Turn(flags, request.node())) {
+      List<String> rivals = turn.take(request.timeout(), nodes -> tellOfWait(nodes, console));
+      cluster = client.get("/api/cluster", ClusterStatus.class);
+      connections = new ConnectionWait(client, request, cluster, audit, this::pause);
+      result = rivals.isEmpty() ? move(change, cluster, connections, audit) : busy(rivals);
+    }
     if (result.outcome() == Outcome.DEMOTION_FAILED) {
       result = withCauses(result);
     }
@@ -87,7 +100,7 @@ public final class DrainProcedure {
         result = result.with(result.outcome(), "Warning: " + doubt);
       }
     }
-    if (cutOff) {
+    if (!cluster.majority()) {
       result = result.withoutQuorum(cluster.node());
     }
     result.print(request, connections.remaining(), console.out());
@@ -126,6 +139,25 @@ public final class DrainProcedure {
     return unserved
         ? result.with(result.outcome(), "Warning: the next owner of an IP cannot serve it.")
         : result;
+  }
+
+  private static void tellOfWait(List<String> rivals, Console console) {
+    console.err().println(Table.shown("Waiting, because " + rivalry(rivals) + "."));
+    console.err().flush();
+  }
+
+  private static String rivalry(List<String> rivals) {
+    return "a drain may be in progress on " + String.join(", ", rivals);
+  }
+
+  private static DrainResult busy(List<String> rivals) {
+    return new DrainResult(
+        Outcome.REFUSED,
+        "Refused: " + rivalry(rivals) + ".",
+        List.of(),
+        List.of(),
+        0,
+        List.of("Nothing has changed. Repeat the command, or give a longer --timeout."));
   }
 
   private static DrainResult refusal(String notKept) {

@@ -35,13 +35,8 @@ final class MoveCheck {
 
   /** Returns why the move is refused, as one or two sentences. */
   Optional<String> refusal() {
-    if (cluster.primaryOf(service).isEmpty()) {
-      if (cluster.node(service).isPresent() && cluster.primaryOf(host).isPresent()) {
-        return Optional.of(
-            "%s is a host, and %s a service. The service comes first: starling move %s %s"
-                .formatted(service, host, ShellWords.word(host), ShellWords.word(service)));
-      }
-      return Optional.of(withoutPrimary());
+    if (unknownService().isPresent()) {
+      return unknownService();
     }
     ClusterStatus.Node node = cluster.node(host).orElse(null);
     if (node == null) {
@@ -50,26 +45,35 @@ final class MoveCheck {
       return Optional.of(
           "the cluster has no host '" + host + "'" + UnknownNames.names(host, names) + ".");
     }
-    return unableToServe(node).or(() -> forced ? Optional.empty() : unsafe(node));
+    return unableToServe(node).or(() -> forced && hasPrimary() ? Optional.empty() : unsafe(node));
   }
 
-  private String withoutPrimary() {
+  private boolean hasPrimary() {
+    return cluster.primaryOf(service).isPresent();
+  }
+
+  /** Returns the refusal of a name that is no service's. */
+  Optional<String> unknownService() {
+    if (hasPrimary() || !AnnouncersReader.of(client, service).isEmpty()) {
+      return Optional.empty();
+    }
     NavigableSet<String> names = new TreeSet<>();
     cluster.primaries().stream().map(ServicePrimary::service).forEach(names::add);
     AnnouncersReader.all(client, host).values().forEach(ip -> names.add(ip.service()));
-    if (names.contains(service)) {
-      return service
-          + " has no primary, which needs onClaim. To move its IPs, run 'starling drain' on its"
-          + " owner, or set prefer.";
+    if (cluster.node(service).isPresent() && names.contains(host)) {
+      return Optional.of(
+          "%s is a host, and %s a service. The service comes first: starling move %s %s"
+              .formatted(service, host, ShellWords.word(host), ShellWords.word(service)));
     }
     // A voter learns only of the services that have a primary.
     boolean voter = cluster.node(cluster.node()).filter(ClusterStatus.Node::voteOnly).isPresent();
-    return "%s knows no service '%s'%s%s."
-        .formatted(
-            cluster.node(),
-            service,
-            voter ? " with a primary" : "",
-            UnknownNames.names(service, names));
+    return Optional.of(
+        "%s knows no service '%s'%s%s."
+            .formatted(
+                cluster.node(),
+                service,
+                voter ? " with a primary" : "",
+                UnknownNames.names(service, names)));
   }
 
   /** Returns the obstacles that {@code --force} cannot remove. */
@@ -94,7 +98,7 @@ final class MoveCheck {
           Optional.of("the settings of " + host + " do not let it own " + service + ".");
       case "NO_USABLE_LINK" -> Optional.of(host + " has no usable interface for " + service + ".");
       default ->
-          node.reported().partIn(service).isPresent()
+          !hasPrimary() || node.reported().partIn(service).isPresent()
               ? Optional.empty()
               : Optional.of(
                   "%s reports no role in %s. It must be among the service's nodes, and have onClaim in its file."
@@ -133,7 +137,8 @@ final class MoveCheck {
     }
     String names = failing.isEmpty() ? "" : " (" + String.join(", ", failing) + ")";
     return Optional.of(
-        "%s fails its checks of %s%s. Repair it, or give --force.".formatted(host, service, names));
+        "%s fails its checks of %s%s. Repair it%s."
+            .formatted(host, service, names, hasPrimary() ? ", or give --force" : ""));
   }
 
   /**

@@ -59,7 +59,7 @@ record Poller(Duration timeout, Duration pause) {
       Thread.sleep(pause);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new Failure("interrupted while waiting for the promotion; the request stays in force");
+      throw new Failure("interrupted while waiting for the change; the request stays in force");
     }
   }
 }

@@ -107,10 +107,9 @@ class PrimaryCommandsTest {
   }
 
   @Test
-  void unknownNamesAndServicesWithoutAPrimaryAreRefused() {
+  void unknownNamesAreRefused() {
     assertRefused("dv", "n2", true, "n1 knows no service 'dv'; similar names: db.");
     assertRefused("db", "m2", true, "the cluster has no host 'm2'; similar names: n2.");
-    assertRefused("web", "n2", true, "web has no primary", "starling drain", "prefer");
   }
 
   @Test
@@ -454,13 +453,15 @@ class PrimaryCommandsTest {
   private Object ips(String query) {
     List<Object> excluded =
         n2.exclusion.isEmpty() ? List.of() : List.of(Map.of("node", "n2", "reason", n2.exclusion));
-    List<Object> ips = new ArrayList<>();
+    List<Map<String, Object>> ips = new ArrayList<>();
     if (!query.contains("node=n1") || owner.equals("n1")) {
       ips.add(Map.of("ip", "192.0.2.1", "service", "db", "owner", owner, "excluded", excluded));
     }
-    if (!query.contains("node=n1") && !query.contains("service=db")) {
+    if (!query.contains("node=n1")) {
       ips.add(Map.of("ip", "192.0.2.2", "service", "web", "owner", "n2"));
     }
+    ips.removeIf(
+        ip -> query.contains("service=") && !query.contains("service=" + ip.get("service")));
     return Map.of("matching", ips.size(), "ips", ips);
   }
 }

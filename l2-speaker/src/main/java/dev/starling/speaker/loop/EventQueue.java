@@ -209,6 +209,7 @@ public final class EventQueue {
       case Event.ShortTimersConfigured _ -> "ShortTimersConfigured";
       case Event.DampingConfigured _ -> "DampingConfigured";
       case Event.Paused _ -> "Paused";
+      case Event.ServiceMoved _ -> "ServiceMoved";
       case Event.StallChanged _ -> "StallChanged";
       case Event.EchoUnanswered _ -> "EchoUnanswered";
       case Event.PortClosed _ -> "PortClosed";

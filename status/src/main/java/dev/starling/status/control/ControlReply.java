@@ -11,16 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param details the fields of the status that have private text, in full; only if asked for
  * @param unstored why the change, which is in force, is not on the disk yet; empty if it is
  * @param pauses only for a pause or a resume
+ * @param rivals only for {@link ControlRequest#WANT_TURN}: the other members that want a turn too,
+ *     or have not answered
  */
 public record ControlReply(
     @JsonField.Inline @Nullable Speaker speaker,
     @JsonField.OmitEmpty String error,
     @JsonField.OmitEmpty Map<String, Object> details,
     @JsonField.OmitEmpty String unstored,
-    @JsonField.OmitNull @Nullable Pauses pauses) {
+    @JsonField.OmitNull @Nullable Pauses pauses,
+    @JsonField.OmitEmpty List<String> rivals) {
 
   public ControlReply(@Nullable Speaker speaker, String error) {
-    this(speaker, error, Map.of(), "", null);
+    this(speaker, error, Map.of(), "", null, List.of());
   }
 
   /** What a client needs to find the speaker's HTTP port, and to recognize the speaker there. */

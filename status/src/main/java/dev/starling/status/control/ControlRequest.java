@@ -26,6 +26,13 @@ public enum ControlRequest {
   REJOIN("rejoin"),
   /** Takes a {@link MoveArgument}. */
   MOVE("move"),
+  /** Takes a {@link MoveArgument} for a service without a primary. */
+  PLACE("place"),
+  /** Takes the name of a service, and ends its {@link #PLACE}. */
+  PLACE_BACK("place-back"),
+  /** Says that a drain wants its turn, for {@link #TURN_LEASE}. The reply names the rivals. */
+  WANT_TURN("want-turn"),
+  END_TURN("end-turn"),
   DRAIN("drain"),
   UNDRAIN("undrain");
 
@@ -49,6 +56,12 @@ public enum ControlRequest {
   /** The longest pause. */
   public static final Duration PAUSE_MAX = Duration.ofHours(24);
 
+  /** How long {@link #WANT_TURN} lasts, in case the command is killed. */
+  public static final Duration TURN_LEASE = Duration.ofSeconds(15);
+
+  /** The error for a request that the speaker's release lacks. */
+  public static final String UNKNOWN = "the speaker does not know this request";
+
   private final String word;
 
   ControlRequest(String word) {
@@ -56,7 +69,10 @@ public enum ControlRequest {
   }
 
   private boolean hasArgument() {
-    return this == PAUSE || this == RESUME || this == MOVE || this == PROMOTE || this == REJOIN;
+    return switch (this) {
+      case PAUSE, RESUME, MOVE, PLACE, PLACE_BACK, PROMOTE, REJOIN -> true;
+      case IDENTIFY, DETAILS, WANT_TURN, END_TURN, DRAIN, UNDRAIN -> false;
+    };
   }
 
   /** Returns the folder that {@code environment} names, or else the default. */

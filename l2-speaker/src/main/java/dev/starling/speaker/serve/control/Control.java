@@ -41,6 +41,7 @@ public final class Control implements AutoCloseable {
   private final @Nullable Path folder;
   private final @Nullable StateFolder files;
   private final StoredFiles storedFiles = new StoredFiles();
+  private final DrainTurns turns = new DrainTurns();
   private @Nullable ControlSocket socket;
   private volatile Consumer<Event> core = _ -> {};
   private Supplier<Map<String, Object>> details = Map::of;
@@ -149,6 +150,11 @@ public final class Control implements AutoCloseable {
     details = source;
   }
 
+  /** Returns this node's part in the mutual exclusion of drains. */
+  public DrainTurns turns() {
+    return turns;
+  }
+
   /** Opens the socket. A speaker that cannot open it logs the cause and runs on. */
   public void listen(Checks checks) {
     StateFolder stored = files;
@@ -174,10 +180,17 @@ public final class Control implements AutoCloseable {
     try {
       return switch (call.request()) {
         case IDENTIFY -> new ControlReply(speaker(), "");
-        case DETAILS -> new ControlReply(speaker(), "", details.get(), "", null);
+        case DETAILS -> new ControlReply(speaker(), "", details.get(), "", null, List.of());
         case PROMOTE -> promote(call.argument());
         case REJOIN -> rejoin(call.argument());
-        case MOVE -> move(call.argument());
+        case MOVE -> move(call.argument(), /* primary= */ true);
+        case PLACE -> move(call.argument(), /* primary= */ false);
+        case PLACE_BACK -> moveBack(call.argument());
+        case WANT_TURN -> new ControlReply(speaker(), "", Map.of(), "", null, turns.want());
+        case END_TURN -> {
+          turns.end();
+          yield new ControlReply(speaker(), "");
+        }
         case DRAIN -> setDrain(true, stored);
         case UNDRAIN -> setDrain(false, stored);
         case PAUSE -> reply(stored.pauses.pause(call.argument()), stored);
@@ -189,7 +202,7 @@ public final class Control implements AutoCloseable {
   }
 
   /** The command has checked the names; the core decides whether the move is safe. */
-  private ControlReply move(String argument) {
+  private ControlReply move(String argument, boolean primary) {
     MoveArgument move = MoveArgument.parse(argument);
     if (move == null) {
       return new ControlReply(null, "the request names no service and host");
@@ -200,13 +213,28 @@ public final class Control implements AutoCloseable {
         move.service(),
         move.host());
     core.accept(
-        new Event.PrimaryReported(
-            new PrimaryReport.MoveRequested(move.service(), move.host(), move.forced())));
+        primary
+            ? new Event.PrimaryReported(
+                new PrimaryReport.MoveRequested(move.service(), move.host(), move.forced()))
+            : new Event.ServiceMoved(move.service(), move.host()));
     return new ControlReply(speaker(), "");
   }
 
+  private ControlReply moveBack(String service) {
+    if (!isName(service)) {
+      return new ControlReply(null, "the request names no service");
+    }
+    LOG.info("'starling move --back' was run for {}", service);
+    core.accept(new Event.ServiceMoved(service, /* host= */ null));
+    return new ControlReply(speaker(), "");
+  }
+
+  private static boolean isName(String service) {
+    return !service.isEmpty() && service.chars().noneMatch(Character::isISOControl);
+  }
+
   private ControlReply rejoin(String service) {
-    if (service.isEmpty() || service.chars().anyMatch(Character::isISOControl)) {
+    if (!isName(service)) {
       return new ControlReply(null, "the request names no service");
     }
     LOG.info("'starling rejoin' was run for {}", service);
@@ -234,7 +262,7 @@ public final class Control implements AutoCloseable {
     }
     stored.drainWriter.store(drain);
     String unstored = stored.drainWriter.awaitStored(StateFolder.PATIENCE);
-    return new ControlReply(speaker(), "", Map.of(), unstored, null);
+    return new ControlReply(speaker(), "", Map.of(), unstored, null, List.of());
   }
 
   private ControlReply reply(ControlReply.Pauses pauses, StateFolder stored) {
@@ -243,7 +271,7 @@ public final class Control implements AutoCloseable {
         pauses.awaitedChecks().isEmpty()
             ? stored.pauses.writer().awaitStored(StateFolder.PATIENCE)
             : "";
-    return new ControlReply(speaker(), "", Map.of(), unstored, pauses);
+    return new ControlReply(speaker(), "", Map.of(), unstored, pauses, List.of());
   }
 
   private ControlReply.Speaker speaker() {

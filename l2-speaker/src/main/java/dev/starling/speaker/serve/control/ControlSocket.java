@@ -108,7 +108,7 @@ final class ControlSocket implements AutoCloseable {
             ControlRequest.of(Lines.read(client, ControlRequest.MAX_BYTES, REQUEST_LIMIT));
         ControlReply reply =
             request == null
-                ? new ControlReply(null, "the speaker does not know this request")
+                ? new ControlReply(null, ControlRequest.UNKNOWN)
                 : handler.apply(request);
         Lines.write(
             client, (Json.reveal(reply) + "\n").getBytes(StandardCharsets.UTF_8), REQUEST_LIMIT);

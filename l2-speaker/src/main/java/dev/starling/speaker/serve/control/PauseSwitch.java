@@ -141,7 +141,7 @@ final class PauseSwitch {
   private static PauseArgument parse(String argument) throws Refusal {
     PauseArgument asked = PauseArgument.parse(argument);
     if (asked == null || asked.millis() > ControlRequest.PAUSE_MAX.toMillis()) {
-      throw new Refusal("the speaker does not know this request");
+      throw new Refusal(ControlRequest.UNKNOWN);
     }
     return asked;
   }

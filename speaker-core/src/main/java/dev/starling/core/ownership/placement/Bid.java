@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * bids, and not by what it has observed itself, so all of them elect the same owner.
  *
  * @param stable whether the node has been fit for the failback time
- * @param preference its position in {@code prefer}, from 0; {@link #UNLISTED} if it has none
+ * @param preference its position in {@code prefer}, from 0; {@link #UNLISTED} if it has none, and
+ *     {@link #MOVED} if the operator has moved the IPs to it
  * @param weight of the failing checks of a demoted host; otherwise the full weight
  * @param inCluster why Kubernetes demotes the node, which then has no checks; usually null
  * @param probed why the service probes demote the node; it only explains the other components
@@ -21,9 +22,13 @@ record Bid(
     @Nullable Demoted inCluster,
     @Nullable Unfitness probed) {
   static final int UNLISTED = 255;
+  static final int MOVED = -1;
 
   /** The bid of a node without placement settings. */
   static final Bid NEUTRAL = new Bid(ServiceHealth.HEALTHY, /* stable= */ true, UNLISTED);
+
+  /** The bid of a healthy node to which the IPs were moved. It outranks every other. */
+  static final Bid BEST = new Bid(ServiceHealth.HEALTHY, /* stable= */ true, MOVED);
 
   /**
    * A demotion by Kubernetes.

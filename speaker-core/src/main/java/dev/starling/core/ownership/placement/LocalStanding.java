@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,10 @@ final class LocalStanding {
   private PlacementRules rules = PlacementRules.NONE;
   private @Nullable Plan plan;
   private Damped damped = Damped.NONE;
+
+  /** The services that the operator has moved to this node. */
+  private List<ServicePlan> movedHere = List.of();
+
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
   private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
@@ -132,6 +137,13 @@ final class LocalStanding {
     return true;
   }
 
+  /** Sets the services that were moved to this node, and returns whether that is a change. */
+  boolean takeMoved(List<ServicePlan> services) {
+    boolean changed = !services.equals(movedHere);
+    movedHere = services;
+    return changed;
+  }
+
   private ServiceRule ruleOf(ServicePlan service) {
     return rules.services().getOrDefault(service.name(), ServiceRule.NONE);
   }
@@ -172,7 +184,7 @@ final class LocalStanding {
     stableNanos = Instants.NEVER;
     List<Standing.Entry> entries = demotedEntries(election.owned(), nowNanos);
     followIncumbents(election, nowNanos);
-    ownServices.stream()
+    Stream.concat(ownServices.stream(), movedHere.stream().filter(it -> !ownServices.contains(it)))
         .filter(this::needsEntry)
         .flatMap(
             each ->
@@ -265,6 +277,7 @@ final class LocalStanding {
 
   private boolean needsEntry(ServicePlan service) {
     return probeOf(service) != null
+        || movedHere.contains(service)
         || !ruleOf(service).equals(ServiceRule.NONE)
         || damped.services().contains(service.name())
         || health.ofAddresses(service.name()) != ServiceHealth.HEALTHY;
@@ -293,6 +306,9 @@ final class LocalStanding {
             || damped.covers(service.name());
     Bid bid = bid(state, preference, waits, since, nowNanos);
     bid = bid.withWeight(health.weight(service.name()));
+    if (state == ServiceHealth.HEALTHY && movedHere.contains(service)) {
+      bid = Bid.BEST;
+    }
     ServiceIp leader = rule.leader();
     List<ServiceIp> ips = new ArrayList<>(service.ips());
     if (leader != null) {

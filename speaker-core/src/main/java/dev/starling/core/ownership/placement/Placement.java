@@ -2,6 +2,7 @@ package dev.starling.core.ownership.placement;
 
 import dev.starling.core.Description;
 import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.step.Part;
@@ -12,7 +13,9 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
+import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import java.util.Collections;
 import java.util.HashSet;
@@ -54,6 +57,8 @@ public final class Placement implements Part, FieldSource {
   private final LocalHealth health;
   private final LocalRank rank;
   private final LocalStanding local;
+  private final Moves moves;
+  private List<ServicePlan> movable = List.of();
   private final UnacknowledgedStandings own = new UnacknowledgedStandings();
   private final ClaimDelays delays = new ClaimDelays();
   private final RulesComparison comparison = new RulesComparison();
@@ -90,6 +95,7 @@ public final class Placement implements Part, FieldSource {
     health = checks.health;
     rank = checks.rank;
     local = new LocalStanding(node, rank);
+    moves = new Moves(node);
   }
 
   /** Returns the health of this node's services. */
@@ -125,6 +131,12 @@ public final class Placement implements Part, FieldSource {
     on.change(Event.ChecksRan.class, (it, now, _) -> checks.handle(it, now));
     on.change(Event.AddressesRefused.class, (it, now, _) -> checks.handle(it, now));
     on.change(Event.Paused.class, (it, now, _) -> checks.handle(it, now));
+    on.change(
+        Event.ServiceMoved.class,
+        (it, _, _) -> {
+          moves.request(it.service(), it.host());
+          followMoves();
+        });
     on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
   }
 
@@ -153,7 +165,29 @@ public final class Placement implements Part, FieldSource {
     hasServices = !changed.plan().services().isEmpty();
     used = !changed.placement().equals(PlacementRules.NONE);
     shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
+    movable = fromFile ? changed.plan().services() : List.of();
+    followMoves();
     standingsAreStale = true;
+  }
+
+  private void followMoves() {
+    // For 0.5 members: they would not elect by the bid of a move, so it waits until they have left.
+    boolean usable = !moves.isEmpty() && members.nodesBelow(Protocol.V0_6).isEmpty();
+    ownIsStale |=
+        local.takeMoved(
+            usable
+                ? movable.stream().filter(it -> moves.isMovedHere(it.name())).toList()
+                : List.of());
+  }
+
+  /** A service that was moved to another host comes here only if that host cannot serve it. */
+  private void endMovesOfGains(SortedMap<ServiceIp, String> elected) {
+    for (ServicePlan service : moves.isEmpty() ? List.<ServicePlan>of() : movable) {
+      if (moves.isMovedElsewhere(service.name())
+          && service.ips().stream().anyMatch(ip -> node.equals(elected.get(ip)) && !has(ip))) {
+        moves.request(service.name(), /* host= */ null);
+      }
+    }
   }
 
   /** Takes the circumstances in which this speaker serves, for the next {@link #update}. */
@@ -252,6 +286,7 @@ public final class Placement implements Part, FieldSource {
         || Instants.hasCome(local.deadlineNanos(), nowNanos)) {
       ownIsStale = false;
       if (elected != owners) {
+        endMovesOfGains(elected);
         owned.clear();
         elected.forEach(
             (ip, owner) -> {
@@ -275,10 +310,18 @@ public final class Placement implements Part, FieldSource {
       standingsAreStale |= own.replace(whole, nowNanos);
     }
     if (comparisonIsStale || Instants.hasCome(comparison.deadlineNanos(), nowNanos)) {
-      comparison.update(differingPeers(), nowNanos);
+      SortedSet<String> differing = differingPeers();
+      differing.retainAll(
+          members.names(members.others().stream().filter(this::hasSpoken).toList()));
+      comparison.update(differing, nowNanos);
     }
     standingsAreStale |=
         own.expire(() -> exchange.isAcknowledged(FieldCodec.STANDING, field()), nowNanos);
+  }
+
+  /** A member that boots slowly has declared nothing yet, which looks like no settings. */
+  private boolean hasSpoken(MemberId member) {
+    return members.hasFields(member) && members.descriptionOf(member).settled();
   }
 
   /** Returns the hosts whose files have other placement settings. */
@@ -326,6 +369,8 @@ public final class Placement implements Part, FieldSource {
   }
 
   private void readPeers() {
+    moves.read(members);
+    followMoves();
     boolean changed = peers.update();
     standingsAreStale |= changed;
     ownIsStale |= changed;
@@ -359,6 +404,7 @@ public final class Placement implements Part, FieldSource {
   @Override
   public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
     sink.accept(FieldCodec.STANDING, field());
+    sink.accept(FieldCodec.MOVES, moves.field());
     sink.accept(FieldCodec.SENIORITY, local.holds.field());
     sink.accept(FieldCodec.HEALTH_CHALLENGES, health.challenges.field());
   }
@@ -366,7 +412,9 @@ public final class Placement implements Part, FieldSource {
   /** The standing itself takes the room that remains in the end. */
   @Override
   public int reservedBytes() {
-    return health.challenges.bytesMax() + (local.hasFailback() ? Seniority.BYTES_MAX : 0);
+    return health.challenges.bytesMax()
+        + moves.fieldBytes()
+        + (local.hasFailback() ? Seniority.BYTES_MAX : 0);
   }
 
   /** Returns the pauses, and why the placement settings are not in full effect. */

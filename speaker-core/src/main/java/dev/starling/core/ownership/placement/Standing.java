@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted, 64
  * probe failed, 128 probe pending) and a byte for the preference. The severity of each weighted
  * entry follows the held IPs, as one byte ({@link SeverityCodec}). A {@link Allotment} comes last
- * if the fallback bid has the flag 32.
+ * if the fallback bid has the flag 32. In an entry, that flag means {@link Bid#BEST}.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -43,6 +43,7 @@ final class Standing {
   private static final int TOGETHER = 8;
   private static final int WEIGHTED = 16;
   private static final int ALLOTMENT = 32;
+  private static final int MOVED = 32;
   private static final int PROBE_FAILED = 64;
   private static final int PROBE_PENDING = 128;
   private static final int COUNT_BYTES = 2;
@@ -84,7 +85,9 @@ final class Standing {
     for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
       byte flags = in.get();
       weighted.set(read.size(), (flags & WEIGHTED) != 0);
-      read.add(new Entry(bid(flags, in.get()), (flags & TOGETHER) != 0, IpListCodec.read(in)));
+      Bid bid = bid(flags, in.get());
+      bid = (flags & MOVED) == 0 ? bid : Bid.BEST;
+      read.add(new Entry(bid, (flags & TOGETHER) != 0, IpListCodec.read(in)));
     }
     held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
     weighted.stream().forEach(i -> read.set(i, read.get(i).withSeverity(codec, in.get())));
@@ -151,6 +154,7 @@ final class Standing {
     if (bid.probed() != null) {
       health |= bid.probed() == Unfitness.PROBE_FAILED ? PROBE_FAILED : PROBE_PENDING;
     }
+    health |= bid.equals(Bid.BEST) ? MOVED : 0;
     out.put((byte) (health | (bid.stable() ? STABLE : 0) | (together ? TOGETHER : 0)));
     out.put((byte) bid.preference());
   }

@@ -69,6 +69,9 @@ public final class FieldCodec {
   /** The field of a member with short timers, with the early claims that it has given back. */
   public static final int EARLY_CLAIMS = 32;
 
+  /** The field with the services that the operator has moved. */
+  public static final int MOVES = 33;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */
