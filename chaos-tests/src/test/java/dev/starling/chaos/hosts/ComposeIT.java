@@ -32,7 +32,7 @@ class ComposeIT implements Machines {
   private static final String STARTED = "docker inspect -f '{{.State.StartedAt}}' starling";
 
   private DebianPair pair;
-  private WebClient client;
+  private SteadyClient client;
 
   @BeforeAll
   void prepareTheHosts(@TempDir Path shared) throws IOException {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -66,18 +67,28 @@ final class DebianPair implements Machines, AutoCloseable {
   void prepareWithoutPackage() throws IOException {
     startServers();
     for (String node : NODES) {
-      boot(node);
-      on(node)
-          .run(
-              """
+      install(node);
+    }
+  }
+
+  /** Puts a new machine in the place of one that is off. */
+  void replace(String node) throws IOException {
+    Shell.in(disks).run("rm -rf --one-file-system \"$1\"", node);
+    install(node);
+  }
+
+  private void install(String node) throws IOException {
+    boot(node);
+    on(node)
+        .run(
+            """
           umask 077
           echo 'network: {version: 2, ethernets: {eth0: {dhcp4: true}}}' >/etc/netplan/lan.yaml
           umask 022; netplan apply
           """);
-      host(node).await("ip route | grep default");
-      on(node).run(Guide.block("firewalls.md", "ufw") + "ufw --force enable");
-      on(node).run(Guide.block("haproxy.md", "Configure HAProxy"));
-    }
+    host(node).await("ip route | grep default");
+    on(node).run(Guide.block("firewalls.md", "ufw") + "ufw --force enable");
+    on(node).run(Guide.block("haproxy.md", "Configure HAProxy"));
   }
 
   /** The client's machine is also the switch, the router, the DHCP server and both web servers. */
@@ -115,8 +126,12 @@ final class DebianPair implements Machines, AutoCloseable {
   }
 
   /** Starts a client that runs until it or the pair is closed. */
-  WebClient startClient() {
-    var client = new WebClient(lan);
+  SteadyClient startClient() {
+    return startClient(WebClient::get);
+  }
+
+  SteadyClient startClient(Supplier<String> request) {
+    var client = new SteadyClient(lan, request);
     stops.push(client::close);
     return client;
   }

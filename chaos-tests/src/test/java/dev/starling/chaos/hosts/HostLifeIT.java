@@ -66,7 +66,7 @@ class HostLifeIT {
 
   private final Map<String, String> before = new TreeMap<>();
   private DebianPair pair;
-  private WebClient client;
+  private SteadyClient client;
 
   @BeforeAll
   void prepareTheHosts(@TempDir Path shared) throws IOException {

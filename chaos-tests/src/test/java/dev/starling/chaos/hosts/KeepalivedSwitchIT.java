@@ -41,7 +41,7 @@ class KeepalivedSwitchIT {
 
   private DebianPair pair;
   private Guide guide;
-  private WebClient client;
+  private SteadyClient client;
 
   @BeforeAll
   void startKeepalived(@TempDir Path shared) throws IOException {

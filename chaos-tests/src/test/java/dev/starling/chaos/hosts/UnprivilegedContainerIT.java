@@ -118,7 +118,7 @@ class UnprivilegedContainerIT {
     on("n2").await(PRIMARY);
     on("n1").run("starling undrain");
     awaitHealthy();
-    try (WebClient client = pair.startClient()) {
+    try (SteadyClient client = pair.startClient()) {
       on("n1").run("echo 'realtime: true' >>" + SETTINGS + "; systemctl restart starling");
       awaitHealthy();
       assertThat(client.take()).as(pair::logs).containsOnly("n1");

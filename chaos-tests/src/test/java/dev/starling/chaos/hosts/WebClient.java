@@ -1,6 +1,5 @@
 package dev.starling.chaos.hosts;
 
-import dev.starling.chaos.netns.Namespace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -8,39 +7,16 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.LinkedHashSet;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Requests a page from the HAProxy guide's IP 25 times a second, and retries none. */
-final class WebClient implements AutoCloseable {
+/** Requests a page from the HAProxy guide's IP. */
+final class WebClient {
   private static final Pattern SERVED =
       Pattern.compile("(?s)HTTP/1.. 200 .*x-proxy: (\\w+).*the end");
   private static final int LIMIT_MILLIS = 8_000;
 
-  private final Queue<CompletableFuture<String>> requests = new ConcurrentLinkedQueue<>();
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-
-  WebClient(Namespace namespace) {
-    // A thread inherits the namespace of the one that starts it.
-    Executor threads = task -> Thread.ofPlatform().daemon().start(task);
-    var _ =
-        namespace.call(
-            () ->
-                timer.scheduleAtFixedRate(
-                    () -> requests.add(CompletableFuture.supplyAsync(WebClient::get, threads)),
-                    0,
-                    40,
-                    TimeUnit.MILLISECONDS));
-  }
+  private WebClient() {}
 
   /** Returns the name of the proxy that has served a request, or else what has happened. */
   static String get() {
@@ -58,19 +34,5 @@ final class WebClient implements AutoCloseable {
     } catch (IOException e) {
       return Instant.now() + " " + e;
     }
-  }
-
-  /** Returns the different outcomes of the requests since the last call. */
-  Set<String> take() {
-    Set<String> outcomes = new LinkedHashSet<>();
-    for (int left = requests.size(); left > 0; left--) {
-      outcomes.add(requests.remove().join());
-    }
-    return outcomes;
-  }
-
-  @Override
-  public void close() {
-    timer.shutdownNow();
   }
 }
