@@ -74,7 +74,7 @@ class WhyIT extends BgpCase {
 
   @Test
   void theHashIsNamedOnlyWhereItDecides() {
-    assertWhy("n1", "agreed", 0, "such as prefer");
+    assertWhy("n1", "agreed", 0, "the setting prefer");
     assertWhy("n1", "plain", 0, "by the hash");
   }
 

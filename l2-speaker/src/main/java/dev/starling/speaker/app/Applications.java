@@ -5,6 +5,7 @@ import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
 import dev.starling.core.health.Mandate;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.apps.health.HealthMonitor;
@@ -173,5 +174,10 @@ final class Applications {
     hooks.stop(stopLimit());
     primaries.close();
     states.beforeExit();
+  }
+
+  /** Returns {@link HealthMonitor#problems}. */
+  public List<Problem> problems() {
+    return health.problems();
   }
 }

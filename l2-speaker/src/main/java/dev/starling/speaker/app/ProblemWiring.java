@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Pairs each diagnosis that keeps state, or may block, with a test of its inputs. */
@@ -81,6 +82,14 @@ final class ProblemWiring {
     source.backupWriter().ifPresent(files::add);
     owed.writer().ifPresent(files::report);
     plans.writers().forEach(files::report);
+  }
+
+  static ProblemSource ofPlans(PlanSource plans) {
+    return ProblemSource.published(
+        () ->
+            Stream.of(plans.keyProblems(), plans.pingProblems(), plans.editProblems())
+                .flatMap(List::stream)
+                .toList());
   }
 
   static ProblemSource ofAssignment(PlanSource plans) {

@@ -294,13 +294,12 @@ final class RunningSpeaker {
         ProblemWiring.ofCore(loop),
         ProblemWiring.ofPeers(config.bind(), membership, loop),
         ProblemSource.published(addresses::problems),
+        ProblemSource.published(applications::problems),
         ProblemSource.published(kernel::problems),
         ProblemWiring.ofFeatures(features, FeatureEdge::hostProblems),
         ProblemSource.published(routers::problems),
         ProblemWiring.ofFiles(control.storedFiles(), () -> reloader),
-        ProblemSource.published(plans::keyProblems),
-        ProblemSource.published(plans::pingProblems),
-        ProblemSource.published(plans::editProblems),
+        ProblemWiring.ofPlans(plans),
         ProblemSource.published(() -> UnusedPeers.problems(inForce)),
         ProblemWiring.ofFeatureFiles(features),
         new ProblemSource(bgpMonitor::poll, bgpMonitor::isQuiet),
@@ -389,6 +388,7 @@ final class RunningSpeaker {
             features,
             problems);
     control.detailsFrom(status::details);
+    control.turns().connect(peers, status::currentMembers);
     SpeakerMetrics metrics =
         new SpeakerMetrics(status::forMetrics, this::counters, SpeakerFeatures.metrics());
     reporter.count(metrics::note);

@@ -86,6 +86,7 @@ final class Startup {
   private Attempt attempt() {
     var source = new FileSource(settingsFile, SettingsFiles.surroundings(), InstantSource.system());
     source.completeBy(settings -> DefaultAddresses.onThisHost(settings, /* isSpeaker= */ true));
+    source.limitBy(DefaultAddresses::beyondLimit);
     if (backup != null) {
       source.backUpTo(backup);
     }

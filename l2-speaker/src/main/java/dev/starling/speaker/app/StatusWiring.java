@@ -3,6 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.pipeline.explain.Diagnosis;
+import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.Membership;
 import dev.starling.settings.config.SpeakerSettings;
@@ -35,6 +36,7 @@ import dev.starling.speaker.report.why.Catalog;
 import dev.starling.speaker.report.why.ServiceWarnings;
 import dev.starling.speaker.report.why.Suspects;
 import dev.starling.speaker.report.why.WhyRoute;
+import dev.starling.speaker.serve.control.DrainTurns;
 import dev.starling.speaker.serve.http.Health;
 import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.NodePages;
@@ -92,6 +94,19 @@ record StatusWiring(
   Map<String, Object> details() {
     ApplicationStatus all = applications.status();
     return Map.of("checks", all.checks(), "commands", all.commands(), "config", reloader.status());
+  }
+
+  /** Returns the other members that run this release. */
+  List<String> currentMembers() {
+    var election = loop.snapshot(PATIENCE);
+    if (election == null) {
+      return DrainTurns.UNKNOWN_MEMBERS;
+    }
+    // For 0.5 members: they take no turns.
+    return election.reporters().stream()
+        .map(ElectionSnapshot.Reporter::node)
+        .filter(it -> !it.equals(settings.get().node()) && !loop.outdatedNodes().contains(it))
+        .toList();
   }
 
   /** Leaves out the addresses and the warnings, which take time and have no metric. */

@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Chooses the mode of each service that sets no {@code address}. The speaker adds the IPs, unless
@@ -34,10 +37,24 @@ public final class DefaultAddresses {
     }
     try {
       var host = new Netlink();
-      return on(host, config, isSpeaker || isRoot());
+      return on(host, config, isSpeaker || isRoot(), _ -> {});
     } catch (IOException _) {
       return config;
     }
+  }
+
+  /** Returns the services whose IPs the speaker would add, if it had room for them. */
+  public static Set<String> beyondLimit(SpeakerSettings config) {
+    Set<String> names = new TreeSet<>();
+    try {
+      if (config.services().stream().mapToInt(it -> it.ips().size()).sum()
+          > Settings.MAX_MANAGED_IPS) {
+        var _ = on(new Netlink(), config, /* asSpeaker= */ true, names::add);
+      }
+    } catch (IOException _) {
+      // The speaker then adds no address anyway.
+    }
+    return names;
   }
 
   /** Another user's own capabilities say nothing about those that systemd gives the speaker. */
@@ -45,7 +62,8 @@ public final class DefaultAddresses {
     return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
   }
 
-  static SpeakerSettings on(HostNetwork host, SpeakerSettings config, boolean asSpeaker)
+  static SpeakerSettings on(
+      HostNetwork host, SpeakerSettings config, boolean asSpeaker, Consumer<String> beyondLimit)
       throws IOException {
     if (asSpeaker && !host.mayChange()) {
       return config;
@@ -57,11 +75,14 @@ public final class DefaultAddresses {
     }
     List<ServiceSettings> services = new ArrayList<>();
     for (ServiceSettings service : config.services()) {
-      boolean manages =
+      boolean needs =
           service.hostChoosesAddress()
-              && service.ips().size() <= room
               && service.ips().stream().noneMatch(DefaultAddresses::failsOnLoopback)
               && !acceptsAll(host, now, config, service);
+      boolean manages = needs && service.ips().size() <= room;
+      if (needs && !manages) {
+        beyondLimit.accept(service.name());
+      }
       room -= manages ? service.ips().size() : 0;
       AddressMode mode = service.announce().hasOwner() ? AddressMode.OWNER : AddressMode.HEALTHY;
       services.add(manages ? service.withAddress(mode) : service);

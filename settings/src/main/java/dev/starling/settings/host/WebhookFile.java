@@ -3,6 +3,8 @@ package dev.starling.settings.host;
 import dev.starling.settings.config.Encodings;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.health.Hooks;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -81,6 +83,12 @@ public final class WebhookFile {
     Set<String> seen = new HashSet<>();
     for (ServiceSettings service : config.services()) {
       String file = service.hooks().webhookFile();
+      if (service.hooks().webhook() instanceof Hooks.Webhook(_, String caFile)
+          && caFile != null
+          && seen.add(caFile)
+          && !new File(caFile).canRead()) {
+        warnings.add("the service " + service.name() + ": cannot read webhookCaFile " + caFile);
+      }
       if (file != null && seen.add(file)) {
         try {
           var _ = read(file);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ChecksConfigTest {
   static final String ROLE = "checks: [{exec: [is-primary], role: true}]";
+  static final String SELECTS = "checks: [{exec: [is-replica], selects: true}]";
   static final String SYNCHRONOUS =
       "onClaim: [a]\nreplicated: true\nonStandbyChange: [b]\nchecks: [{tcp: 1, when: standby}]";
   static final String FULL =
@@ -47,6 +48,7 @@ class ChecksConfigTest {
       promotes: true
       takeoverDelay: 5s
       webhookFile: /etc/starling/webhook
+      webhookCaFile: /pki/ca.crt
       commandTimeout: 1m
       commandUser: postgres:adm
       """;
@@ -65,6 +67,25 @@ class ChecksConfigTest {
 
     assertThat(check.test().role()).isTrue();
     assertThat(check.onFailure()).isEqualTo(ServiceHealth.EXCLUDED);
+  }
+
+  @Test
+  void aCheckMaySelectHostsWithoutJudgingTheirHealth() {
+    assertThat(good(SELECTS).checks().getFirst().test().selects()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          checks: [{tcp: 80, selects: true}]               | give http or exec
+          checks: [{exec: [a], role: true, selects: true}] | does not go with role
+          webhookCaFile: /pki/ca.crt                       | webhookFile
+          priority: 100                                    | list the hosts in prefer
+          """)
+  void aKeyThatCannotApplyNamesTheRemedy(String settings, String expected) {
+    assertThat(faults(service(settings))).singleElement().asString().contains(expected);
   }
 
   @Test
@@ -176,7 +197,8 @@ class ChecksConfigTest {
                     Duration.ofSeconds(3),
                     new Thresholds(2, 3, 1),
                     new Check.Owner("web", Duration.ofMinutes(1), Duration.ofSeconds(5)),
-                    false),
+                    /* role= */ false,
+                    /* selects= */ false),
                 ServiceHealth.DEMOTED,
                 15),
             new Check(
@@ -194,14 +216,20 @@ class ChecksConfigTest {
                 null,
                 Collections.emptySortedMap(),
                 Duration.ofMinutes(1),
-                "/etc/starling/webhook"));
+                new Hooks.Webhook("/etc/starling/webhook", "/pki/ca.crt")));
   }
 
   /** A test that every node runs. */
   private static Check.Test test(
       CheckProbe probe, Duration interval, Duration timeout, Thresholds thresholds) {
     return new Check.Test(
-        probe, interval, timeout, thresholds, /* owner= */ null, /* role= */ false);
+        probe,
+        interval,
+        timeout,
+        thresholds,
+        /* owner= */ null,
+        /* role= */ false,
+        /* selects= */ false);
   }
 
   @Test

@@ -123,6 +123,7 @@ class SettingsTest {
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + ChecksConfigTest.ROLE
+                    + ChecksConfigTest.SELECTS
                     + ChecksConfigTest.SYNCHRONOUS
                     + FenceConfigTest.FENCED
                     + VoterConfigTest.VOTER

@@ -7,6 +7,7 @@ import dev.starling.settings.Configs;
 import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ class DefaultAddressesTest {
   private static final String WEB = "{name: web, ips: [" + IP + "]}";
 
   private final FakeHost host = new FakeHost();
+  private final List<String> beyondLimit = new ArrayList<>();
 
   private List<String> modes(String services, boolean asSpeaker) throws IOException {
     host.configure("192.0.2.1", FakeHost.CARD);
@@ -29,7 +31,7 @@ class DefaultAddressesTest {
             services: [%s]
             """
                 .formatted(services));
-    SpeakerSettings chosen = DefaultAddresses.on(host, config, asSpeaker);
+    SpeakerSettings chosen = DefaultAddresses.on(host, config, asSpeaker, beyondLimit::add);
     assertThat(host.changes).isEmpty();
     return chosen.services().stream().map(service -> service.address().word()).toList();
   }
@@ -91,5 +93,6 @@ class DefaultAddressesTest {
                     + many.toList()
                     + "}"))
         .containsExactly("none", "none", "owner", "none", "owner");
+    assertThat(beyondLimit).containsExactly("two", "last");
   }
 }

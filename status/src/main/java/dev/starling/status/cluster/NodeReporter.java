@@ -206,7 +206,8 @@ public final class NodeReporter {
             .collect(Collectors.groupingBy(ApplicationStatus.Check::state));
     return new NodeReport.Checks(
         byState.getOrDefault("passing", List.of()).size()
-            + byState.getOrDefault("replica", List.of()).size(),
+            + byState.getOrDefault(ApplicationStatus.REPLICA, List.of()).size()
+            + byState.getOrDefault(ApplicationStatus.UNSELECTED, List.of()).size(),
         byState.getOrDefault("failing", List.of()).size(),
         byState.getOrDefault("untested", List.of()).size(),
         first(

@@ -28,6 +28,9 @@ public record ApplicationStatus(
   /** The command that tells a primary's application whether it is the only copy. */
   public static final String ON_STANDBY_CHANGE = "onStandbyChange";
 
+  /** The state of a check with {@code selects}, on a host in another role. */
+  public static final String UNSELECTED = "unselected";
+
   /** The results of a role check. */
   public static final String PRIMARY = "primary";
 
@@ -132,7 +135,7 @@ public record ApplicationStatus(
   /**
    * One health check of one service.
    *
-   * @param state untested, passing, failing, replica, standby, starting or no-standby
+   * @param state untested, passing, failing, replica, unselected, standby, starting or no-standby
    * @param good whether that state is no fault
    * @param role primary, replica or unknown for a role check, else empty
    * @param onFailure exclude or demote; none with {@code when: standby}
@@ -157,6 +160,11 @@ public record ApplicationStatus(
 
     public boolean isFailing() {
       return state.equals("failing");
+    }
+
+    /** Whether the application has answered that this host lacks the role. */
+    public boolean isDeclined() {
+      return state.equals(REPLICA) || state.equals(UNSELECTED);
     }
   }
 

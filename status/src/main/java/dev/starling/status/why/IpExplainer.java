@@ -269,9 +269,16 @@ final class IpExplainer {
     if (ofFeature != null) {
       return ofFeature;
     }
-    return own.byHash()
-        ? "it is the first of " + count + " candidates by the hash of node name and IP"
-        : "a placement rule, such as prefer or a health check, ranks it first of " + count;
+    if (own.byHash()) {
+      return "it is the first of " + count + " candidates by the hash of node name and IP";
+    }
+    return switch (Objects.requireNonNullElse(own.advantage(), "")) {
+      case "move" -> "'starling move' has put it there, until 'starling move SERVICE --back'";
+      case "health" -> "it is the healthiest of " + count + " candidates";
+      case "prefer" -> "the setting prefer ranks it first of " + count;
+      case "failback" -> "it keeps the IP while the others wait for their failback";
+      default -> "a placement rule ranks it first of " + count;
+    };
   }
 
   private void candidates() {

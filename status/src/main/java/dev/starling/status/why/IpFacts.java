@@ -42,6 +42,7 @@ public record IpFacts(
    * @param rank the node's place among the candidates, from 1; 0 if it is excluded for a {@code
    *     reason}
    * @param byHash whether the hash alone ranks the node first
+   * @param advantage what ranks the first candidate ahead of the second, unless the hash does
    * @param demotion why this Kubernetes node ranks last, or null
    */
   public record Election(
@@ -57,6 +58,7 @@ public record IpFacts(
       @Nullable String reason,
       int candidateCount,
       boolean byHash,
+      @JsonField.OmitNull @Nullable String advantage,
       @Nullable List<String> candidates,
       @Nullable Map<String, String> excluded,
       @JsonField.OmitNull @Nullable String demotion,

@@ -30,11 +30,11 @@ interface CheckProber {
       }
       case CheckProbe.Http http ->
           new HttpProber(
-              http, new Dialer(http.endpoint(), bind), timeout, settingsFile, test.role());
+              http, new Dialer(http.endpoint(), bind), timeout, settingsFile, test.asksForRole());
       case CheckProbe.Dns dns -> new DnsProber(dns, new Dialer(dns.server(), bind), timeout);
       case CheckProbe.Exec(Program program) -> {
         var repeated = new RepeatedProgram(program, timeout);
-        yield () -> result(repeated.run(), test.role());
+        yield () -> result(repeated.run(), test.asksForRole());
       }
     };
   }

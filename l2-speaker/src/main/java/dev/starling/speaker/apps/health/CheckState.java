@@ -38,7 +38,7 @@ public record CheckState(
     return new ApplicationStatus.Check(
         service,
         name,
-        verdict.state().word(),
+        word(role),
         verdict.state().isGood() || verdict.state() == CheckVerdict.State.REPLICA,
         role ? roleOf(verdict.state()) : "",
         (nowNanos - sinceNanos) / 1_000_000,
@@ -70,6 +70,13 @@ public record CheckState(
         tookNanos,
         lastError,
         failures == 0 ? -1 : (nowNanos - lastErrorNanos) / 1_000_000);
+  }
+
+  /** Returns the state in the status and the log. Only a {@code role} check finds a replica. */
+  String word(boolean role) {
+    return verdict.state() == CheckVerdict.State.REPLICA && !role
+        ? ApplicationStatus.UNSELECTED
+        : verdict.state().word();
   }
 
   private static String roleOf(CheckVerdict.State state) {

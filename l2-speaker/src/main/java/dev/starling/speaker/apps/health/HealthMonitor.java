@@ -11,6 +11,7 @@ import dev.starling.core.health.Penalty;
 import dev.starling.core.health.Reruns;
 import dev.starling.core.health.RunHistory;
 import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Check;
@@ -63,6 +64,7 @@ public final class HealthMonitor {
   private final Map<String, Penalty> health = new HashMap<>();
   private final Map<String, Event.HealthChanged> posted = new HashMap<>();
   private final Map<String, Boolean> postedStandby = new HashMap<>();
+  private final ReplySourceAudit replies = new ReplySourceAudit();
   private final Reruns<Check.Test> reruns = new Reruns<>(this::historyOf);
 
   /** Keeps the event loop from waiting for this object's lock. */
@@ -97,6 +99,11 @@ public final class HealthMonitor {
     return monitor;
   }
 
+  /** Returns the servers that pass their checks, and are of no use to clients. Does not block. */
+  public List<Problem> problems() {
+    return replies.problems();
+  }
+
   /** Posts the results so far and all later ones. The core must have the plan. */
   public synchronized void postTo(Consumer<Event> target) {
     core = target;
@@ -113,6 +120,7 @@ public final class HealthMonitor {
     if (stopped) {
       return;
     }
+    replies.configure(config.ownServices());
     services = new TreeMap<>();
     config.services().forEach(service -> services.put(service.name(), service.checks()));
     own = config.ownServices().stream().map(ServiceSettings::name).collect(Collectors.toSet());
@@ -255,6 +263,7 @@ public final class HealthMonitor {
       running = List.copyOf(workers.values());
     }
     requests.shutdown();
+    replies.stop();
     running.forEach(CheckWorker::stop);
     long end = System.nanoTime() + STOP_LIMIT.toNanos();
     for (CheckWorker worker : running) {
@@ -372,7 +381,7 @@ public final class HealthMonitor {
   private static void log(String service, Check check, CheckState state) {
     boolean passing = state.verdict().state() != CheckVerdict.State.FAILING;
     String error = state.lastError().reveal();
-    String word = state.verdict().state().word();
+    String word = state.word(check.test().role());
     // Meaning (commands 1, "fails, so"): A health check has begun to fail on this node, and the end
     // of the line has its error. The middle says what follows. With `must not own its IPs`, the
     // node gives them up in any case. Otherwise they move if another node is healthier.
@@ -391,7 +400,7 @@ public final class HealthMonitor {
             service,
             switch (state.verdict().state()) {
               case STANDBY -> "waits until this node is the owner";
-              case REPLICA -> "finds a replica";
+              case REPLICA -> check.test().role() ? "finds a replica" : "does not select this host";
               case STARTING -> "waits for the application to start";
               default -> passing ? "passes" : "fails, so " + effectOfFailure(check) + ": " + error;
             });

@@ -27,8 +27,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS side of one check. It reads its PEM files again when they change. */
-final class TlsClient {
+/** The TLS side of one check or webhook. It reads its PEM files again when they change. */
+public final class TlsClient {
   private static final int FILE_MAX = 1 << 20;
 
   /** A resumed session skips the certificates, so this bounds how late an expiry is noticed. */
@@ -51,6 +51,15 @@ final class TlsClient {
     this.serverName = serverName;
     this.sendsName = serverName.matches(DNS_NAME);
     this.settingsFile = settingsFile;
+  }
+
+  /** Returns a context that trusts the CAs in the PEM file with this absolute path. */
+  public static SSLContext trusting(String caFile) throws IOException {
+    var settings =
+        new CheckProbe.Tls(/* verify= */ true, caFile, /* certFile= */ null, /* keyFile= */ null);
+    var client = new TlsClient(settings, /* serverName= */ "", Path.of("/"));
+    client.refresh();
+    return Objects.requireNonNull(client.context);
   }
 
   /** Loads the files if they have changed, or throws what is wrong with one. */

@@ -382,8 +382,8 @@ public final class HookRunner {
     StateChange change = report.change();
     var cause = new Transitions.Change(!change.owned().isEmpty(), change.reason(), change.peer());
     var run = new Transitions.Run(cause, report.service().ips(), change.owned());
-    if (hooks.webhookFile() != null && !report.repeated()) {
-      webhooks.post(hooks.webhookFile(), WebhookMessage.of(node, name, run.ips(), change));
+    if (hooks.webhook() != null && !report.repeated()) {
+      webhooks.post(hooks.webhook(), WebhookMessage.of(node, name, run.ips(), change));
     }
     Program program = hooks.onStateChange();
     var invocation =

@@ -64,6 +64,7 @@ final class WebhookClient {
 
   private final ProxyVariables proxies;
   private final Duration timeout;
+  private final @Nullable SSLContext tls;
 
   /**
    * How a call has ended.
@@ -76,7 +77,9 @@ final class WebhookClient {
     }
   }
 
-  WebhookClient(ProxyVariables proxies, Duration timeout) {
+  /** {@code tls} is null for the Java runtime's CAs. */
+  WebhookClient(ProxyVariables proxies, Duration timeout, @Nullable SSLContext tls) {
+    this.tls = tls;
     this.proxies = proxies;
     this.timeout = timeout;
   }
@@ -160,7 +163,9 @@ final class WebhookClient {
             ManagedHttpClientConnectionFactory.builder().http1Config(limits.build()).build())
         .setTlsSocketStrategy(
             new DefaultClientTlsStrategy(
-                SSLContext.getDefault(), HostnameVerificationPolicy.BUILTIN, null))
+                tls == null ? SSLContext.getDefault() : tls,
+                HostnameVerificationPolicy.BUILTIN,
+                null))
         .build();
   }
 

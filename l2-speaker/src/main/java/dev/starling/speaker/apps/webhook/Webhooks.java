@@ -2,13 +2,16 @@ package dev.starling.speaker.apps.webhook;
 
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.WebhookQueue;
+import dev.starling.settings.config.health.Hooks;
 import dev.starling.settings.host.WebhookFile;
 import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.apps.health.TlsClient;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +21,9 @@ public final class Webhooks {
   private static final Logger LOG = LoggerFactory.getLogger("dev.starling.speaker");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final WebhookQueue<WebhookMessage> queue = new WebhookQueue<>();
+  private record Letter(WebhookMessage message, @Nullable String caFile) {}
+
+  private final WebhookQueue<Letter> queue = new WebhookQueue<>();
   private final Listener listener;
   private boolean running;
 
@@ -35,16 +40,16 @@ public final class Webhooks {
     this.listener = listener;
   }
 
-  /** Queues a message for the URL in {@code file}. Does not block. */
-  public void post(String file, WebhookMessage message) {
-    WebhookMessage oldest = enqueue(file, message);
+  /** Queues a message for a webhook. Does not block. */
+  public void post(Hooks.Webhook to, WebhookMessage message) {
+    Letter oldest = enqueue(to.urlFile(), new Letter(message, to.caFile()));
     if (oldest != null) {
-      drop(oldest, "too many messages wait");
+      drop(oldest.message, "too many messages wait");
     }
   }
 
-  private synchronized @Nullable WebhookMessage enqueue(String file, WebhookMessage message) {
-    WebhookMessage oldest = queue.add(file, message, System.nanoTime());
+  private synchronized @Nullable Letter enqueue(String file, Letter letter) {
+    Letter oldest = queue.add(file, letter, System.nanoTime());
     if (!running) {
       try {
         Thread.ofPlatform().daemon().name("webhook").start(this::run);
@@ -63,11 +68,10 @@ public final class Webhooks {
 
   /** Tries each waiting message once more, and drops those that are left at {@code endNanos}. */
   public void stop(long endNanos) throws InterruptedException {
-    awaitLastCalls(endNanos).forEach(message -> drop(message, "the speaker stops"));
+    awaitLastCalls(endNanos).forEach(letter -> drop(letter.message, "the speaker stops"));
   }
 
-  private synchronized List<WebhookMessage> awaitLastCalls(long endNanos)
-      throws InterruptedException {
+  private synchronized List<Letter> awaitLastCalls(long endNanos) throws InterruptedException {
     queue.stop();
     notifyAll();
     while (running && endNanos - System.nanoTime() > 0) {
@@ -79,8 +83,8 @@ public final class Webhooks {
   private void run() {
     try {
       for (var call = next(); call != null; call = next()) {
-        WebhookMessage message = call.message();
-        WebhookClient.Reply reply = send(call.webhook(), message);
+        WebhookMessage message = call.message().message;
+        WebhookClient.Reply reply = send(call.webhook(), call.message());
         String error = reply.exit().error().reveal();
         switch (ended(call, reply)) {
           case DELIVERED -> LOG.info("the webhook's message '{}' is delivered", message.text());
@@ -101,8 +105,7 @@ public final class Webhooks {
   }
 
   /** Waits for the next call. Returns null if the thread has no more work. */
-  private synchronized WebhookQueue.@Nullable Call<WebhookMessage> next()
-      throws InterruptedException {
+  private synchronized WebhookQueue.@Nullable Call<Letter> next() throws InterruptedException {
     while (!queue.isEmpty()) {
       var call = queue.poll(System.nanoTime());
       if (call != null) {
@@ -116,7 +119,7 @@ public final class Webhooks {
   }
 
   private synchronized WebhookQueue.Fate ended(
-      WebhookQueue.Call<WebhookMessage> call, WebhookClient.Reply reply) {
+      WebhookQueue.Call<Letter> call, WebhookClient.Reply reply) {
     return reply.exit().isFailure()
         ? queue.failed(call, TimeUnit.NANOSECONDS.convert(reply.retryAfter()), System.nanoTime())
         : queue.delivered(call, System.nanoTime());
@@ -131,16 +134,18 @@ public final class Webhooks {
     listener.dropped(message);
   }
 
-  /** Reads the file for each call, so that a new URL needs no reload. */
-  private static WebhookClient.Reply send(String file, WebhookMessage message)
-      throws InterruptedException {
+  /** Reads the files for each call, so that a new URL or CA needs no reload. */
+  private static WebhookClient.Reply send(String file, Letter letter) throws InterruptedException {
     URI url;
+    SSLContext tls;
     try {
       url = WebhookFile.read(file);
+      tls = letter.caFile == null ? null : TlsClient.trusting(letter.caFile);
     } catch (IOException e) {
       var error = PrivateText.plain(String.valueOf(e.getMessage()));
       return WebhookClient.Reply.failed(Exit.Kind.ABORTED, error);
     }
-    return new WebhookClient(new ProxyVariables(System.getenv()), TIMEOUT).post(url, message);
+    return new WebhookClient(new ProxyVariables(System.getenv()), TIMEOUT, tls)
+        .post(url, letter.message);
   }
 }

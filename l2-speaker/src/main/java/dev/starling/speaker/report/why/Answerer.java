@@ -214,6 +214,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         excluded.get(self),
         status.candidates().size(),
         byHash,
+        reasons == null ? null : reasons.advantage(status.candidates()),
         whole ? status.candidates() : null,
         whole ? excluded : null,
         demotion,
@@ -289,7 +290,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
   private Optional<ApplicationStatus.Check> failedCheck(String service) {
     return node.applications().checks().stream()
         .filter(it -> it.service().equals(service))
-        .filter(it -> it.isFailing() || it.role().equals(ApplicationStatus.REPLICA))
+        .filter(it -> it.isFailing() || it.isDeclined())
         .findFirst();
   }
 
@@ -298,6 +299,8 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         "check "
             + check.name()
             + ": "
-            + (check.isFailing() ? check.lastError() : "it finds a replica"));
+            + (check.isFailing()
+                ? check.lastError()
+                : check.role().isEmpty() ? "it does not select this host" : "it finds a replica"));
   }
 }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ public final class FileSource {
   private volatile List<Problem> leftOut = List.of();
   private @Nullable SettingsBackup backup;
   private UnaryOperator<SpeakerSettings> defaults = UnaryOperator.identity();
+  private AddressLimit limit = new AddressLimit(_ -> Set.of());
   private byte[] bytes = new byte[0];
 
   /** The refused settings of a start from the backup, until the next poll reports them. */
@@ -134,6 +136,11 @@ public final class FileSource {
     defaults = next;
   }
 
+  /** Has an edit refused if {@code beyondLimit} names a further service for it. */
+  public void limitBy(Function<SpeakerSettings, Set<String>> beyondLimit) {
+    limit = new AddressLimit(beyondLimit);
+  }
+
   /** Returns all settings of the last {@link Outcome.Applied}. */
   public SpeakerSettings inForce() {
     return Objects.requireNonNull(config, "no settings are in force");
@@ -206,7 +213,7 @@ public final class FileSource {
     return kept.read()
         .map(
             content -> {
-              reading = parse(content);
+              take(content);
               return review(kept.path(), /* changed= */ true, /* asked= */ true);
             })
         .filter(Outcome.Applied.class::isInstance);
@@ -241,9 +248,17 @@ public final class FileSource {
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
         bytes = found.bytes();
-        reading = parse(bytes);
+        take(bytes);
+        if (limit.needsPrevious() && backup != null) {
+          backup.read().map(this::parse).map(ConfigFile.Reading::config).ifPresent(limit::previous);
+        }
       }
     }
+  }
+
+  private void take(byte[] content) {
+    reading = parse(content);
+    limit.read(reading.config());
   }
 
   private ConfigFile.Reading parse(byte[] content) {
@@ -322,6 +337,7 @@ public final class FileSource {
       return told ? new Outcome.Unchanged() : new Outcome.Restored();
     }
     config = whole;
+    limit.accept();
     secrets.configure(folder, whole);
     if (backup != null && deferred == null) {
       backup.write(bytes);
@@ -352,6 +368,10 @@ public final class FileSource {
     if (latest == null) {
       return reading.faults().stream().map(fault -> fault.privateText(name)).toList();
     }
+    String fault = limit.fault();
+    if (fault != null) {
+      return List.of(PrivateText.plain(name + ": " + fault));
+    }
     List<String> fixed = config == null ? List.of() : RestartKeys.between(config, latest, frrInUse);
     String remedy = "this change needs a restart; restart the speaker, or undo it";
     return fixed.isEmpty()
@@ -361,7 +381,10 @@ public final class FileSource {
 
   /** Describes the first of the {@link #settingsFaults}, which come before those of other files. */
   private FirstFault firstFault() {
-    if (unreadable != null || unsafe != null || settingsFaults().isEmpty()) {
+    if (unreadable != null
+        || unsafe != null
+        || limit.fault() != null
+        || settingsFaults().isEmpty()) {
       return FirstFault.ELSEWHERE;
     }
     return reading.config() == null

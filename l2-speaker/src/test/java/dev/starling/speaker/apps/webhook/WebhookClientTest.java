@@ -80,7 +80,8 @@ class WebhookClientTest {
 
   private static WebhookClient.Reply post(String url, Map<String, String> environment)
       throws InterruptedException {
-    return new WebhookClient(new ProxyVariables(environment), LIMIT).post(URI.create(url), MESSAGE);
+    return new WebhookClient(new ProxyVariables(environment), LIMIT, null)
+        .post(URI.create(url), MESSAGE);
   }
 
   private WebhookClient.Reply post(String path) throws InterruptedException {
@@ -151,7 +152,7 @@ class WebhookClientTest {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       URI url = URI.create("http://127.0.0.1:" + silent.getLocalPort());
       post("/ok"); // Loads the classes, which may take longer than the timeout below.
-      var client = new WebhookClient(new ProxyVariables(Map.of()), Duration.ofSeconds(1));
+      var client = new WebhookClient(new ProxyVariables(Map.of()), Duration.ofSeconds(1), null);
       assertThat(client.post(url, MESSAGE).exit().kind()).isEqualTo(Exit.Kind.TIMEOUT);
       await()
           .until(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.starling.speaker.apps.health.TlsClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,7 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls from a JVM with its own names and trust store, and only the modules of the packages. */
+/**
+ * Calls from a JVM with its own names and a CA in a PEM file, and only the modules of the packages.
+ */
 @Tag("timed")
 class WebhookTlsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -40,13 +43,13 @@ class WebhookTlsTest {
       """
       "$JDK/bin/keytool" -genkeypair -keyalg EC -keystore store -storepass secret \
         -dname CN=chat -ext san=dns:chat.test,dns:far.test
+      "$JDK/bin/keytool" -exportcert -rfc -keystore store -storepass secret -file ca.pem
       """;
 
   private static final String CALLS =
       """
       modules=$(sed -n '/^modules=(/,/^)/{//!p}' "$RUNTIME" | xargs | tr ' ' ,)
       "$JDK/bin/java" -XX:TieredStopAtLevel=1 --limit-modules "$modules" -Djdk.net.hosts.file=hosts \
-        -Djavax.net.ssl.trustStore=store -Djavax.net.ssl.trustStorePassword=secret \
         'dev.starling.speaker.apps.webhook.WebhookTlsTest$Caller' $PROXY_PORT \
         https://chat.test:$PORT/ https://far.test:$PORT/ https://other.test:$PORT/ https://chat.test:$PORT/plain
       """;
@@ -57,10 +60,11 @@ class WebhookTlsTest {
   static final class Caller {
     private Caller() {}
 
-    static void main(String[] arguments) throws InterruptedException {
+    static void main(String[] arguments) throws IOException, InterruptedException {
       var environment =
           Map.of("https_proxy", "127.0.0.1:" + arguments[0], "no_proxy", "chat.test,other.test");
-      var client = new WebhookClient(new ProxyVariables(environment), Duration.ofSeconds(30));
+      SSLContext tls = TlsClient.trusting(Path.of("ca.pem").toAbsolutePath().toString());
+      var client = new WebhookClient(new ProxyVariables(environment), Duration.ofSeconds(30), tls);
       for (String url : List.of(arguments).subList(1, arguments.length)) {
         var exit = client.post(URI.create(url), WebhookFormatTest.message("web")).exit();
         System.out.println(exit.isFailure() ? exit.error().toString() : "delivered");

@@ -2,6 +2,7 @@ package dev.starling.speaker.apps.webhook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.settings.config.health.Hooks;
 import dev.starling.speaker.apps.exec.Exit;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,8 +35,8 @@ class WebhooksTest implements Webhooks.Listener {
       String url = "http://127.0.0.1:" + silent.getLocalPort();
       String file = Files.writeString(folder.resolve("webhook"), url).toString();
       var webhooks = new Webhooks(this);
-      webhooks.post(file, WebhookFormatTest.message("first"));
-      webhooks.post(file, WebhookFormatTest.message("second"));
+      webhooks.post(new Hooks.Webhook(file, null), WebhookFormatTest.message("first"));
+      webhooks.post(new Hooks.Webhook(file, null), WebhookFormatTest.message("second"));
       try (var _ = silent.accept()) {
         webhooks.stop(System.nanoTime());
       }

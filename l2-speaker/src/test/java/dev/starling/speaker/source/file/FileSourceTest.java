@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.health.PrivateText;
 import dev.starling.membership.KeyFile;
+import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.source.file.FileSource.Outcome;
 import dev.starling.status.node.FirstFault;
@@ -19,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,23 @@ class FileSourceTest {
 
   @Test
   @Tag("timed")
+  void anEditThatLeavesAFurtherServiceWithoutAddressesIsRefusedAlsoAfterARestart()
+      throws IOException {
+    String old = GOOD + "  - {name: old, ips: [192.0.2.81]}\n";
+    write(file, old);
+    assertThat(startOnHost()).isInstanceOf(Outcome.Applied.class);
+
+    write(file, old + "  - {name: new, ips: [192.0.2.82]}\n");
+
+    assertThat(source.poll(true)).asString().contains("Refused", "at most 1000", "service new");
+    assertThat(startOnHost()).asString().contains("Applied").doesNotContain("192.0.2.82");
+    assertThat(source.poll(false)).isInstanceOf(Outcome.Refused.class);
+    write(file, old.replace("web", "shop"));
+    assertThat(pollAndStore()).asString().contains("Applied", "shop");
+  }
+
+  @Test
+  @Tag("timed")
   void settingsApplyWhileTheirBackupFailsWhichIsRepeated() throws IOException {
     Path state = Files.createFile(folder.resolve("state"));
     SettingsBackup backup = SettingsBackup.ofHost(state, file);
@@ -163,6 +182,10 @@ class FileSourceTest {
   private Outcome startOnHost() {
     source = new FileSource(file, Surroundings.named("host"), () -> now);
     source.backUpTo(SettingsBackup.ofHost(folder, file));
+    // Only the first service has room for its addresses.
+    source.limitBy(
+        it ->
+            it.services().stream().skip(1).map(ServiceSettings::name).collect(Collectors.toSet()));
     return pollAndStore();
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Advice for keys that users know from MetalLB, kube-vip, FRR and BIRD. */
+/** Advice for keys that users know from keepalived, MetalLB, kube-vip, FRR and BIRD. */
 public final class ForeignKeys {
   private static final Pattern SECRET =
       Pattern.compile("(?is).*?(password(?!.?(file|fiel|path))|passwd|secret|md5|bgp.?pass).*");
@@ -77,7 +77,9 @@ public final class ForeignKeys {
           "kubernetes.pools[].",
           List.of("addresses = cidr cidrs range ranges blocks ips", "announce = protocol"),
           "services[].",
-          List.of("announce = protocol mode advertise advertisement"),
+          List.of(
+              "announce = protocol mode advertise advertisement",
+              "list the hosts in prefer, the best one first = priority priorities prio"),
           "options",
           List.of("localPref = localpreference", "communities = community largecommunities"));
 

@@ -36,6 +36,7 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
    * What runs, and how its results count. Checks with equal tests share their runs.
    *
    * @param role whether it tells the primary from the replicas
+   * @param selects whether it tells the hosts of some other role from the rest
    */
   public record Test(
       CheckProbe probe,
@@ -43,7 +44,12 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
       Duration timeout,
       Thresholds thresholds,
       @Nullable Owner owner,
-      boolean role) {
+      boolean role,
+      boolean selects) {
+    /** Whether an application that declines, by status 503 or exit code 1, has no fault. */
+    public boolean asksForRole() {
+      return role || selects;
+    }
 
     /**
      * Returns how long a verdict may take to follow the application. One that hangs makes each run

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.starling.core.health.Thresholds;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.settings.config.Section;
+import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Value;
 import dev.starling.settings.config.yaml.Faults;
 import java.time.Duration;
@@ -83,6 +84,7 @@ public final class ChecksReader {
     }
     Check.Owner owner = owner(fields, when, service);
     boolean role = readRole(fields, probe);
+    boolean selects = asksForRole(fields, HealthSettings.SELECTS, probe);
     String given = fields.get(HealthSettings.NAME).label();
     if (given != null && !names.add(given)) {
       fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
@@ -91,7 +93,7 @@ public final class ChecksReader {
       return null;
     }
     String name = given == null ? unusedName(probe, names) : given;
-    var test = new Check.Test(probe, interval, timeout, thresholds, owner, role);
+    var test = new Check.Test(probe, interval, timeout, thresholds, owner, role, selects);
     if (standby) {
       return Check.ofStandby(name, test);
     }
@@ -110,16 +112,24 @@ public final class ChecksReader {
     }
   }
 
+  private static boolean asksForRole(Section fields, Setting flag, @Nullable CheckProbe probe) {
+    boolean asks = Boolean.TRUE.equals(fields.get(flag).flag());
+    if (asks && (probe instanceof CheckProbe.Tcp || probe instanceof CheckProbe.Dns)) {
+      fields.refuse(flag, "needs an answer that tells the role", "give http or exec");
+    }
+    return asks;
+  }
+
   private static boolean readRole(Section fields, @Nullable CheckProbe probe) {
-    if (!Boolean.TRUE.equals(fields.get(HealthSettings.ROLE).flag())) {
+    if (!asksForRole(fields, HealthSettings.ROLE, probe)) {
       return false;
     }
-    if (probe instanceof CheckProbe.Tcp || probe instanceof CheckProbe.Dns) {
-      fields.refuse(
-          HealthSettings.ROLE, "needs an answer that tells the role", "give http or exec");
-    }
     for (var other :
-        List.of(HealthSettings.ON_FAILURE, HealthSettings.WEIGHT, HealthSettings.WHEN)) {
+        List.of(
+            HealthSettings.ON_FAILURE,
+            HealthSettings.WEIGHT,
+            HealthSettings.WHEN,
+            HealthSettings.SELECTS)) {
       if (fields.has(other)) {
         fields.refuse(
             other, "does not go with role, which lets only the primary own the IPs", "remove it");

@@ -51,7 +51,7 @@ public final class CommandReader {
           /* onStandbyChange= */ null,
           Collections.emptySortedMap(),
           TIMEOUT,
-          webhookFile(fields));
+          webhook(fields));
     }
     String user = user(fields.get(HealthSettings.COMMAND_USER));
     return new Hooks(
@@ -61,7 +61,7 @@ public final class CommandReader {
         program(fields, HealthSettings.ON_STANDBY_CHANGE, user),
         programs(fields, added, user),
         fields.duration(HealthSettings.COMMAND_TIMEOUT),
-        webhookFile(fields));
+        webhook(fields));
   }
 
   private static SortedMap<String, Program> programs(
@@ -94,12 +94,24 @@ public final class CommandReader {
     return program == null ? null : new Fence(program, timeout);
   }
 
-  private static @Nullable String webhookFile(Section fields) {
-    Value value = fields.get(HealthSettings.WEBHOOK_FILE);
+  private static Hooks.@Nullable Webhook webhook(Section fields) {
+    if (!fields.has(HealthSettings.WEBHOOK_FILE)) {
+      fields.refuseWithout("webhookFile", HealthSettings.WEBHOOK_CA_FILE);
+      return null;
+    }
+    String urlFile =
+        absolutePath(
+            fields.get(HealthSettings.WEBHOOK_FILE),
+            "write the URL into a file, and give its path from /");
+    String caFile = absolutePath(fields.get(HealthSettings.WEBHOOK_CA_FILE), "give it from /");
+    return urlFile == null ? null : new Hooks.Webhook(urlFile, caFile);
+  }
+
+  private static @Nullable String absolutePath(Value value, String remedy) {
     String file = value.text("a path");
     if (file != null && !file.startsWith("/")) {
       // The value may be the secret URL itself, so the fault does not quote it.
-      value.fault("is no absolute path", "write the URL into a file, and give its path from /");
+      value.fault("is no absolute path", remedy);
       return null;
     }
     return file;

@@ -97,6 +97,12 @@ public final class HealthSettings {
               "For `http` and `exec`: the check [finds the application's"
                   + " primary](../guides/health-checks.md#follow-a-primary), and only that node may"
                   + " own the IPs. Status 503 or exit code 1 means a replica, which is no fault.");
+  static final Setting SELECTS =
+      ROWS.flag("checks[].selects")
+          .doc(
+              "For `http` and `exec`: the check [selects the hosts of one"
+                  + " role](../guides/health-checks.md#a-read-only-vip-on-a-replica), such as the"
+                  + " replicas. Status 503 or exit code 1 counts against the host, but is no fault.");
   static final Setting STARTUP =
       ROWS.row("checks[].startup", Kind.DURATION, 100, HOUR_MILLIS)
           .byDefault("30s")
@@ -199,6 +205,10 @@ public final class HealthSettings {
               "Absolute path of a file that contains the URL of a"
                   + " [webhook](../guides/commands.md#call-a-webhook). The speaker posts each change"
                   + " of state to it.");
+  public static final Setting WEBHOOK_CA_FILE =
+      ROWS.row("webhookCaFile", Kind.TEXT, 1, PATH_MAX)
+          .otherwise("the Java runtime's CAs")
+          .doc("Absolute path of a PEM file with the CAs that the webhook trusts.");
   static final Setting COMMAND_TIMEOUT =
       ROWS.row("commandTimeout", Kind.DURATION, 100, TIMEOUT_MILLIS_MAX)
           .byDefault("30s")

@@ -16,11 +16,19 @@ public record Hooks(
     @Nullable Program onStandbyChange,
     SortedMap<String, Program> ofFeatures,
     Duration timeout,
-    @Nullable String webhookFile) {
+    @Nullable Webhook webhook) {
+
+  /** Where the URL of a webhook is, and the CAs that it trusts unless they are Java's. */
+  public record Webhook(String urlFile, @Nullable String caFile) {}
+
+  /** Returns the file with the webhook's URL, or null. */
+  public @Nullable String webhookFile() {
+    return webhook == null ? null : webhook.urlFile;
+  }
 
   /** Returns whether a command or a webhook gets the changes of state. */
   public boolean reportsStates() {
-    return onStateChange != null || webhookFile != null;
+    return onStateChange != null || webhook != null;
   }
 
   /**

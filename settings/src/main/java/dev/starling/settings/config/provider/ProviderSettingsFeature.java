@@ -34,7 +34,7 @@ public final class ProviderSettingsFeature implements SettingsFeature {
 
   @Override
   public void editTable(TableEdits table) {
-    table.addAfter("services[].webhookFile", ROWS.all());
+    table.addAfter("services[].webhookCaFile", ROWS.all());
     table.extendDoc(
         "services[].announce",
         "With `provider`, which must stand alone, the owner runs `routeCommand`.");

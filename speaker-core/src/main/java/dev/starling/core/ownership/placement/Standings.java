@@ -136,6 +136,26 @@ public final class Standings {
     return bid(node, versions(node).getLast(), ip, service).rank(afterFailback);
   }
 
+  /** Returns the word for what ranks one node ahead of another; null if their bids are equal. */
+  public @Nullable String advantage(String node, String other, ServiceIp ip, ServicePlan service) {
+    Standing standing = versions(node).getLast();
+    Standing rival = versions(other).getLast();
+    Bid bid = bid(node, standing, ip, service);
+    Bid worse = bid(other, rival, ip, service);
+    if (bid.preference() == Bid.MOVED) {
+      return "move";
+    }
+    if (bid.health() != worse.health() || bid.severity() != worse.severity()) {
+      return "health";
+    }
+    if (bid.preference() < worse.preference()) {
+      return "prefer";
+    }
+    return bid.rank(standing.held().contains(ip)) < worse.rank(rival.held().contains(ip))
+        ? "failback"
+        : null;
+  }
+
   /** Whether the node's failback time has passed or is running. It runs only on a healthy node. */
   public boolean canFailBack(String node, ServiceIp ip, ServicePlan service) {
     Bid bid = bid(node, versions(node).getLast(), ip, service);

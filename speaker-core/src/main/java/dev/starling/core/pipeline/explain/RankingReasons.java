@@ -79,6 +79,14 @@ public record RankingReasons(IpRanking ranking, Standings standings, boolean any
     return first.equals(candidates.getFirst()) ? Decider.PLACEMENT : Decider.HASH;
   }
 
+  /** Returns {@link Standings#advantage} of the first of {@code candidates} over the second. */
+  public @Nullable String advantage(List<String> candidates) {
+    return candidates.size() < 2
+        ? null
+        : standings.advantage(
+            candidates.getFirst(), candidates.get(1), ranking.ip(), ranking.service());
+  }
+
   private boolean winsByAllotment(String first, String second) {
     ServiceIp ip = ranking.ip();
     ServicePlan service = ranking.service();

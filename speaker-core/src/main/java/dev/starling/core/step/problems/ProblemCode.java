@@ -177,8 +177,8 @@ public enum ProblemCode implements ProblemKind {
    */
   CLUSTER_MISMATCH(Topic.PEER_KEY, Severity.FAILURE, Blame.KEEPS_OUT),
   /**
-   * The two hosts' clocks differ by over 60 s, so a restarted speaker cannot rejoin. Run NTP on
-   * both.
+   * The peer runs release 0.5, and the two clocks differ by over 60 s, so a restarted speaker
+   * cannot rejoin. Upgrade the peer, or run NTP on both.
    */
   CLOCK_OFFSET(Topic.PEER_CLOCK, Severity.FAILURE, Blame.KEEPS_OUT),
   /**
@@ -477,6 +477,11 @@ public enum ProblemCode implements ProblemKind {
    * first to the service's `interfaces`.
    */
   ADDRESS_OTHER_LINK(Topic.ADDRESSES, Severity.WARNING),
+  /**
+   * The server of a service with a `dns` check replies by UDP from the host's own address, so
+   * clients discard its replies. Let it [listen on the service IP](../guides/resolvers.md).
+   */
+  REPLY_FROM_OTHER_ADDRESS(Topic.ADDRESSES, Severity.FAILURE),
   /**
    * A service IP is this host's default gateway, so its owner takes the router's traffic. Give the
    * service an unused IP. Ignore this if the hosts are the routers.
