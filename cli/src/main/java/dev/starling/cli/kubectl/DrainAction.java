@@ -21,6 +21,7 @@ import picocli.CommandLine.ParseResult;
 /** {@code kubectl starling drain} and {@code undrain}, which set and remove a Node annotation. */
 record DrainAction(boolean drain) implements ClusterCommand.Action {
   private static final String SETTING = NodeReport.Settings.DRAIN_ANNOTATION;
+  private static final String PERMISSION = "get and patch nodes";
 
   /** Both become arguments of kubectl, and must not pass for options. */
   private static final Pattern NODE = Pattern.compile("[a-z0-9][a-z0-9.-]*");
@@ -78,7 +79,17 @@ record DrainAction(boolean drain) implements ClusterCommand.Action {
               throw wrong(arguments, "the speakers know no node " + node);
             }
             String annotation = annotation(nodes, node);
+            var flags =
+                new AnnotationFlags(
+                    call -> search.kubectl().run(call, PERMISSION),
+                    node,
+                    nodes.stream()
+                        .map(ClusterStatus.Node::name)
+                        .filter(NODE.asMatchPredicate())
+                        .toList(),
+                    System::nanoTime);
             return new DrainProcedure(client, request)
+                .takingTurns(flags)
                 .run(() -> annotate(search.kubectl(), node, annotation), console);
           });
     }
@@ -108,7 +119,7 @@ record DrainAction(boolean drain) implements ClusterCommand.Action {
 
   private void annotate(Kubectl kubectl, String node, String annotation) {
     String change = annotation + (drain ? "=true" : "-");
-    kubectl.run(List.of("annotate", "node", node, change, "--overwrite"), "get and patch nodes");
+    kubectl.run(List.of("annotate", "node", node, change, "--overwrite"), PERMISSION);
   }
 
   private static ParameterException wrong(ParseResult arguments, String problem) {
