@@ -84,7 +84,7 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "KeyFile", "KeyFileFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.ClusterNotice", "InquiryFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.Inquiry", "InquiryFuzzTest"),
-          Map.entry(MEMBERSHIP + "seal.Handshake", "FrameFuzzTest"),
+          Map.entry(MEMBERSHIP + "seal.FreshnessMessage", "FrameFuzzTest"),
           Map.entry(MEMBERSHIP + "jgroups.HelloHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "jgroups.SignalHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.FrameHeader", "FrameFuzzTest"),
@@ -189,6 +189,7 @@ class ParsersTest {
           Map.entry(
               SPEAKER + "apps.health.ReplySourceAudit", "looks only at the sender of a reply"),
           Map.entry(SPEAKER + "serve.log.DetailFilter", "reads a number that the log has written"),
+          Map.entry("dev.starling.cli.kubectl.AnnotationFlags", "splits the rows that it asks for"),
           Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry("dev.starling.core.ProblemCatalog", "looks a word up in a map"),

@@ -176,8 +176,7 @@ class ForgeryAttackIT extends AttackCase {
             held.carrying(SealedField.TIME.set(foreign, seconds + 120)),
             held.carrying(SealedField.COUNTER.set(foreign, 0)));
 
-    SortedMap<String, Long> expected = reasons("bad_tag", 1);
-    expected.put("stale", 2L);
+    SortedMap<String, Long> expected = reasons("bad_tag", 3);
     expected.put("replay", 1L);
     assertThat(refused(receiver, forged)).isEqualTo(expected);
     theOriginalIsStillLetIn(held);

@@ -121,19 +121,22 @@ class PairAttackIT extends AttackCase {
     Ledger before = Ledger.of(lab, survivor);
     Watch watch = Watch.start(lab);
     stranger.send(hellos, 100);
-    Patience.pause(SILENCE_MILLIS);
+    // The speaker gives a frame up when its challenge has had no response for two seconds.
+    Patience.pause(2 * SILENCE_MILLIS);
     Ledger after = Ledger.of(lab, survivor);
     var again = refusedAt(survivor, hellos.size(), () -> stranger.send(hellos, 100));
 
     assertThat(hellos).hasSizeGreaterThan(2);
-    assertThat(after.count("opened") - before.count("opened"))
-        .as("fresh enough to be let in")
-        .isEqualTo(hellos.size());
+    long inquiries = after.count("opened") - before.count("opened");
+    assertThat(after.datagrams("stale") - before.datagrams("stale"))
+        .as("all are refused but the inquiries, which decide nothing")
+        .isEqualTo(hellos.size() - inquiries)
+        .isGreaterThan(inquiries);
     assertThat(again).containsEntry("replay", (long) hellos.size());
     assertThat(watch.questions().stream().filter(each -> each.answers().isEmpty()).count())
         .as("questions without an answer: a silence would be of two seconds")
         .isLessThan(UNANSWERED_MAX);
-    // The replayed hellos interrupt the report that the peer is silent, and change nothing else.
+    // The replayed inquiries may interrupt the report that the peer is silent.
     assertThat(watch.events(survivor))
         .extracting(LogEvent::name)
         .isSubsetOf("problem", "problem-ended");

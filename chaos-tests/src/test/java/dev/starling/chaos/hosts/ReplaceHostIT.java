@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replaces each host of a pair with a primary as the guide says, and then removes one. */
 @Steps
+@Tag("hosts")
 @Tag("long")
 @SuppressWarnings("NullAway.Init")
 class ReplaceHostIT {

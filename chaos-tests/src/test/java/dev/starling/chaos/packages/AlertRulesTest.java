@@ -159,6 +159,7 @@ final class AlertRulesTest {
     causes.addAll(List.of("settings_differ", "bgp_session_down", "bfd_down", "bgp_route_unsent"));
     causes.addAll(List.of("assign_waiting", "assign_failing", "assign_contested"));
     causes.addAll(List.of("service_pending", "pool_faulty", "ip_kept", "address_conflict"));
+    causes.add("clock_offset");
     causes.addAll(
         words(new ProblemCode[] {ProblemCode.PROMOTION_BLOCKED, ProblemCode.PROMOTION_FAILED}));
     Stream.of(AssignmentFinding.Cause.values())

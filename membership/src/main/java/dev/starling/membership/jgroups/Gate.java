@@ -83,14 +83,14 @@ final class Gate {
 
   /**
    * Creates a gate. It calls {@code onChange} after each event that may need a diagnosis or
-   * maintenance, such as a refused datagram, a new sender or a change of keys.
+   * maintenance, such as a refused datagram, a new sender or a change of keys. It refuses the
+   * frames that were sealed before {@code startNanos}.
    */
-  Gate(Config config, ExpectedHosts hosts, long session, Runnable onChange) {
+  Gate(Config config, ExpectedHosts hosts, long session, long startNanos, Runnable onChange) {
     this.onChange = onChange;
     sealer = new Sealer(session, config.cluster());
     opener = new Opener(session, config.cluster());
-    freshness =
-        new Freshness(session, sealer, opener, System.nanoTime(), () -> drop(DropReason.STALE));
+    freshness = new Freshness(session, sealer, opener, startNanos, () -> drop(DropReason.STALE));
     this.hosts = hosts;
     self = new IpAddress(config.bind().getAddress(), config.bind().getPort());
     onlyExpected = config.policy().onlyExpected();

@@ -110,7 +110,7 @@ public final class JGroupsMembership implements Membership {
             config.node(), Observers.incarnation(config.random().nextLong(), fewerObservers));
     hosts = new ExpectedHosts(self.node());
     hosts.expect(config.peers(), System.nanoTime());
-    gate = new Gate(config, hosts, config.random().nextLong(), keeper::wake);
+    gate = new Gate(config, hosts, config.random().nextLong(), System.nanoTime(), keeper::wake);
     diagnostics = new PeerDiagnostics(config, gate, hosts);
   }
 

@@ -151,7 +151,9 @@ public final class ViewRehearsal {
               new SplittableRandom(number));
       var hosts = new ExpectedHosts(self.node());
       var listener = new SerialListener(this);
-      var wire = new Wire(new Gate(config, hosts, number, () -> {}), hosts, config.bind());
+      var wire =
+          new Wire(
+              new Gate(config, hosts, number, System.nanoTime(), () -> {}), hosts, config.bind());
       var detector =
           new DetectorProtocol(
               new Detector(self, IDLE),

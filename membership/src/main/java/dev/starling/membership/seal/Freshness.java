@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  *       recorded response fits it. It also says for how long n2 has listened.
  *   <li>n1 responds with the counter that it had reached when that time began.
  *   <li>n2 accepts only higher counters from then on, also among the held frames. So a meeting
- *       costs a round trip and loses no frame, and what n1 sent to n2's earlier speaker is refused.
+ *       costs a round trip, and what n1 sent to n2's earlier speaker is refused. So are the frames
+ *       of n2's first moment, which lasts as long as the challenge took to reach n1.
  * </ol>
  *
  * <p>A session that has ended cannot respond, so its frames are never accepted. See {@code
@@ -62,18 +63,20 @@ public final class Freshness {
    * @param reply gets a datagram to seal and send to the frame's source
    */
   public List<Opened.Frame> take(Opened.Frame frame, long nowNanos, Consumer<byte[]> reply) {
-    Handshake handshake = Handshake.decode(frame.data()).orElse(null);
+    FreshnessMessage handshake = FreshnessMessage.decode(frame.data()).orElse(null);
     if (handshake == null) {
       if (frame.proven()) {
         return List.of(frame);
       }
       hold(frame, nowNanos);
       long listenedNanos = Math.min(nowNanos - startNanos, AGE_MAX_NANOS);
-      reply.accept(new Handshake(/* response= */ false, session, nowNanos, listenedNanos).encode());
+      reply.accept(
+          new FreshnessMessage(/* response= */ false, session, nowNanos, listenedNanos).encode());
     } else if (!handshake.response()) {
       long floor = history.at(nowNanos - handshake.value(), sealer.counter());
       reply.accept(
-          new Handshake(/* response= */ true, handshake.challenger(), handshake.askedNanos(), floor)
+          new FreshnessMessage(
+                  /* response= */ true, handshake.challenger(), handshake.askedNanos(), floor)
               .encode());
     } else if (handshake.challenger() == session
         && nowNanos - handshake.askedNanos() < AGE_MAX_NANOS) {

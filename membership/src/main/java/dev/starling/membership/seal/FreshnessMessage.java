@@ -13,17 +13,18 @@ import java.util.Optional;
  * @param value in a challenge, for how many nanoseconds the challenger has listened; in a response,
  *     the responder's counter at the start of that time
  */
-public record Handshake(boolean response, long challenger, long askedNanos, long value) {
+public record FreshnessMessage(boolean response, long challenger, long askedNanos, long value) {
   private static final short MARK = (short) 0xfffe;
   private static final int LENGTH = Short.BYTES + 1 + 3 * Long.BYTES;
 
   /** Returns the handshake in an opened datagram, or nothing if it is none. */
-  public static Optional<Handshake> decode(byte[] data) {
+  public static Optional<FreshnessMessage> decode(byte[] data) {
     if (data.length < LENGTH || data[0] != (byte) (MARK >> 8) || data[1] != (byte) MARK) {
       return Optional.empty();
     }
     ByteBuffer in = ByteBuffer.wrap(data).position(Short.BYTES);
-    return Optional.of(new Handshake(in.get() != 0, in.getLong(), in.getLong(), in.getLong()));
+    return Optional.of(
+        new FreshnessMessage(in.get() != 0, in.getLong(), in.getLong(), in.getLong()));
   }
 
   public byte[] encode() {

@@ -11,6 +11,7 @@ import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,10 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jgroups.stack.IpAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("timed")
 final class GateTest {
   private static final IpAddress A = address("192.0.2.1");
   private static final IpAddress B = address("192.0.2.2");
@@ -146,7 +149,9 @@ final class GateTest {
             new Random(session));
     ExpectedHosts hosts = new ExpectedHosts(MemberId.hash("self"));
     hosts.expect(List.of(peer("a", A), peer("b", B)), 0);
-    return new Gate(config, hosts, session, () -> {});
+    // A gate that has only just started may take a peer's first frame for an older one.
+    long startNanos = System.nanoTime() - Duration.ofMinutes(1).toNanos();
+    return new Gate(config, hosts, session, startNanos, () -> {});
   }
 
   private static Peer peer(String node, IpAddress address) {

@@ -9,7 +9,8 @@ import java.util.Arrays;
 final class FrameFuzzTest {
   @FuzzTest
   void onlyWhatAnHonestSpeakerHasSealedGetsIn(byte[] bytes) {
-    Handshake.decode(bytes).ifPresent(it -> assertThat(Handshake.decode(it.encode())).contains(it));
+    FreshnessMessage.decode(bytes)
+        .ifPresent(it -> assertThat(FreshnessMessage.decode(it.encode())).contains(it));
     FrameCheck.check(bytes);
     FrameCheck.check(damaged(bytes));
     if (bytes.length <= FrameHeader.FRAME_LENGTH_MAX - FrameHeader.OVERHEAD) {

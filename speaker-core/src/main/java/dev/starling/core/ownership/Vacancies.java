@@ -93,7 +93,13 @@ final class Vacancies {
       String from = before.get(ip);
       if (from != null && !merging && table.serviceOf(ip) != null) {
         open.computeIfAbsent(
-                    ip, _ -> new Gap(from, failovers.lastHeard(from, nowNanos), false, leased))
+                    ip,
+                    _ ->
+                        new Gap(
+                            from,
+                            failovers.lastHeard(from, nowNanos),
+                            /* handedOver= */ false,
+                            leased))
                 .electedNanos =
             Instants.NEVER;
       }
@@ -105,7 +111,7 @@ final class Vacancies {
             return;
           }
           if (leased && !merging && self.equals(before.get(ip)) && leavesGap(ip, owner, planned)) {
-            open.put(ip, new Gap(self, nowNanos, true, true));
+            open.put(ip, new Gap(self, nowNanos, /* handedOver= */ true, /* proven= */ true));
           }
           Gap gap = open.get(ip);
           if (gap != null) {

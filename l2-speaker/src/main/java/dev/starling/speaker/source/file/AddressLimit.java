@@ -45,8 +45,9 @@ final class AddressLimit {
   @Nullable String fault() {
     for (String service : latest) {
       if (accepted != null && !accepted.contains(service)) {
-        return ("the speaker adds at most %s IPs to its host, so the IPs of the service %s would be dead;"
-                + " give a service address: none, and add a local route for its range")
+        return ("the speaker adds at most %s IPs to its host, so the IPs of the service %s"
+                + " would be dead; give a service address: none, and add a local route for its"
+                + " range")
             .formatted(Settings.MAX_MANAGED_IPS, service);
       }
     }
